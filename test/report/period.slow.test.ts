@@ -33,7 +33,7 @@ const makeSingleMemberSamples = (plans: readonly MemberPlan[]): ClusterSample[] 
   plans.map((a, at) => makeSample({ seconds: 2 * at, members: { a } }));
 
 const makeRevisionSamples = (...all: readonly bigint[]): ClusterSample[] =>
-  makeSingleMemberSamples(all.map((revision) => ({ status: { revision } })));
+  makeSingleMemberSamples(all.map((revision) => ({ status: { revision, connectedMono: revision === 50n ? 2 : 1 } })));
 
 describe('reports for real clusters', () => {
   test.each([
@@ -123,7 +123,10 @@ describe('losses', () => {
     ['Data loss is unknown: the revision had reached 100', makeRevisionSamples(100n, 99n)],
     ['Data loss is unknown: that needs', makeRevisionSamples(100n)],
     ['CORRUPT alarm was active', makeSingleMemberSamples([{}, { status: { errors: ['alarm:CORRUPT'] } }, {}])],
-    ['the cluster id changed', [sampleCluster(0), sampleCluster(2, {}, { clusterId: 'ab' })]],
+    [
+      'Data loss is unknown: at 14:00:02 the raft log started again',
+      [sampleCluster(0), sampleCluster(2, {}, { clusterId: 'ab' })],
+    ],
   ])('%s', async (words, samples) => expect(await renderMarkdown(samples)).toContain(words));
 
   test('failed proposals are counted over a restart', async () => {

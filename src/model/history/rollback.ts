@@ -1,5 +1,6 @@
+import { dropUnlistedIds } from '../../util/collections.ts';
 import { getUniqueLabel, isLearner, isUnstarted } from '../sample/access.ts';
-import { findLeaderSample } from '../sample/raft-status.ts';
+import { findHighestStatus, findLeaderSample } from '../sample/raft-status.ts';
 import type { ClusterSample, MemberSample, StatusSample } from '../sample/sample.ts';
 import { sumSeries } from '../sample/series-index.ts';
 
@@ -16,11 +17,12 @@ export type ClusterContents = {
 /**
  * `revision`: the revision fell.
  * `keys`: a new raft log has a higher revision but fewer keys, as after a restore with --bump-revision.
+ * `log`: the raft log is new, but neither the revision nor the key count shows a loss.
  * `voters`: most voters left at once.
  * `deleted`: most keys were deleted.
  */
 export type Rollback = {
-  readonly kind: 'revision' | 'keys' | 'voters' | 'deleted';
+  readonly kind: 'revision' | 'keys' | 'log' | 'voters' | 'deleted';
   readonly before: ClusterContents;
   readonly after: ClusterContents;
 };
@@ -30,7 +32,7 @@ export const rollbackReportSeconds = 600;
 /** In a smaller keyspace, it is normal for half of the keys to come and go. */
 const minKeys = 20;
 
-/** A sample in which the leader responded. */
+/** A sample in which the leader responded. In the first one, another member can take its place. */
 type Observation = {
   readonly contents: ClusterContents;
   readonly sample: ClusterSample;
@@ -44,13 +46,25 @@ export function createRollbackDetector(): (sample: ClusterSample) => Rollback | 
   let fewestKeys = Number.POSITIVE_INFINITY;
   let rollback: Rollback | undefined;
   let startedAt = Number.NEGATIVE_INFINITY;
-  const classify = (before: Observation, now: Observation) =>
-    detectDataRollback(before, now) ||
-    (now.sample.at - startedAt <= memberListDelayMs && hasLostMostVoters(before.contents, now.contents) && 'voters') ||
-    (rollback === undefined && hasLostMostKeys(fewestKeys, before, now) && 'deleted');
+  /** The last Status of each member in the current raft log. */
+  const statuses = new Map<string, StatusSample>();
+  const remember = (observation: Observation): void => {
+    last = observation;
+    const { members } = observation.sample;
+    dropUnlistedIds(statuses, members);
+    for (const { id, status } of members) if (status) statuses.set(id, status);
+  };
+  const classify = (before: Observation, now: Observation): Rollback['kind'] | undefined => {
+    const kind = detectDataRollback(before, now, statuses.get(now.leader.id));
+    if (kind !== undefined) statuses.clear();
+    if (kind !== undefined && kind !== 'log') return kind;
+    if (now.sample.at - startedAt <= memberListDelayMs && hasLostMostVoters(before.contents, now.contents))
+      return 'voters';
+    return kind ?? (rollback === undefined && hasLostMostKeys(fewestKeys, before, now) ? 'deleted' : undefined);
+  };
   return (sample) => {
     if (rollback && sample.at - rollback.after.at > rollbackReportSeconds * 1000) rollback = undefined;
-    const now = observeLeader(sample);
+    const now = observeLeader(sample, last === undefined);
     if (now === undefined) return rollback;
     if (last === undefined || !isSameDeployment(last, now)) {
       rollback = undefined;
@@ -61,7 +75,7 @@ export function createRollbackDetector(): (sample: ClusterSample) => Rollback | 
       const kind = classify(last, now);
       if (kind && !isSuperseded(kind, rollback)) rollback = { kind, before: last.contents, after: now.contents };
     }
-    last = now;
+    remember(now);
     fewestKeys = Math.min(fewestKeys, now.contents.keys ?? fewestKeys);
     return rollback;
   };
@@ -70,14 +84,20 @@ export function createRollbackDetector(): (sample: ClusterSample) => Rollback | 
 /** Lost data matters more than the voters that left with it. */
 const isSuperseded = (kind: Rollback['kind'], current?: Rollback) => kind === 'voters' && current?.kind === 'revision';
 
-function observeLeader(sample: ClusterSample): Observation | undefined {
-  const leader = findLeaderSample(sample);
+function findMostAdvanced(sample: ClusterSample): MemberSample | undefined {
+  const highest = findLeaderSample(sample)?.status ?? findHighestStatus(sample, 'raftIndex');
+  return sample.members.find(({ status }) => status === highest);
+}
+
+function observeLeader(sample: ClusterSample, isFirst: boolean): Observation | undefined {
+  // If etcdoc starts during an outage, a surviving member shows what a restore then loses.
+  const leader = isFirst ? findMostAdvanced(sample) : findLeaderSample(sample);
   if (!hasStatus(leader)) return undefined;
   const contents = {
     at: sample.at,
     clusterId: sample.clusterId,
     revision: leader.status.revision,
-    keys: leader.metrics?.relay ? undefined : leader.metrics && sumSeries(leader.metrics.set, keysFamily),
+    keys: readOwnPage(leader, keysFamily),
     voters: sample.members.flatMap((member) =>
       isLearner(member) || isUnstarted(member) ? [] : { id: member.id, label: getUniqueLabel(sample.members, member) },
     ),
@@ -86,6 +106,12 @@ function observeLeader(sample: ClusterSample): Observation | undefined {
 }
 
 const keysFamily = 'etcd_debugging_mvcc_keys_total';
+/** Unlike the start time, this counter shows a restart even if the host's clock was set. */
+const cpuFamily = 'process_cpu_seconds_total';
+
+/** A relayed page can be from an earlier process. */
+const readOwnPage = ({ metrics }: MemberSample, family: string): number | undefined =>
+  metrics === undefined || metrics.relay ? undefined : sumSeries(metrics.set, family);
 
 const hasStatus = (member: MemberSample | undefined): member is MemberWithStatus => member?.status !== undefined;
 
@@ -94,13 +120,33 @@ const isSameDeployment = (last: Observation, { contents, leader }: Observation):
   last.contents.clusterId === contents.clusterId ||
   last.sample.members.some(({ peerUrls }) => peerUrls.some((url) => leader.peerUrls.includes(url)));
 
-function detectDataRollback(last: Observation, now: Observation): Rollback['kind'] | undefined {
+/** `own` is the last Status of the member that now leads. */
+function detectDataRollback(last: Observation, now: Observation, own?: StatusSample): Rollback['kind'] | undefined {
   if (!isAnotherProcess(last, now)) return undefined;
   const { revision, raftIndex, appliedIndex } = now.leader.status;
   // Each unapplied entry adds at most one revision.
-  if (revision + raftIndex - appliedIndex < last.contents.revision && !isOnlyLagging(last, now)) return 'revision';
-  const isNewLog = raftIndex < last.leader.status.raftIndex && !isOnlyLagging(last, now);
-  return isNewLog && (now.contents.keys ?? Number.NaN) < (last.contents.keys ?? Number.NaN) ? 'keys' : undefined;
+  if (revision + raftIndex - appliedIndex < last.contents.revision && !isOnlyLagging(last, now, own)) return 'revision';
+  if (!hasNewLog(last, now, own)) return undefined;
+  return (now.contents.keys ?? Number.NaN) < (last.contents.keys ?? Number.NaN) ? 'keys' : 'log';
+}
+
+/** etcd does not read the fields of a Status at the same instant. */
+const revisionTolerance = 1000n;
+
+/** Whether the leader's state is impossible in a raft log that has continued since the last observation. */
+function hasNewLog(last: Observation, now: Observation, own: StatusSample | undefined): boolean {
+  const [before, after] = [last.leader.status, now.leader.status];
+  if (last.contents.clusterId !== now.contents.clusterId) return true;
+  const added = after.revision - before.revision;
+  if (added > revisionTolerance && added - revisionTolerance > after.raftIndex - before.appliedIndex) return true;
+  if (own === undefined) return false;
+  // After a crash, a new leader can briefly report a slightly lower commit index.
+  if (after.term > own.term) return 2n * after.raftIndex < own.raftIndex;
+  if (after.term < own.term || after.raftIndex < own.raftIndex) return true;
+  // A term has one leader, which cannot keep that term across a restart.
+  if (own.leaderId !== undefined && own.leaderId !== now.leader.id) return true;
+  const [cpuBefore = 0, cpu = cpuBefore] = [last, now].map(({ leader }) => readOwnPage(leader, cpuFamily));
+  return before.leaderId === now.leader.id && last.leader.id === now.leader.id && cpu < cpuBefore;
 }
 
 /** The member list can arrive a few samples after a process first responds. */
@@ -119,10 +165,10 @@ function isAnotherProcess({ sample }: Observation, { leader }: Observation): boo
 }
 
 /** A partitioned leader can lag behind its successor without having lost anything. */
-function isOnlyLagging({ sample }: Observation, { leader }: Observation): boolean {
-  const before = sample.members.find(({ id }) => id === leader.id)?.status;
-  if (before === undefined) return false;
-  return before.revision <= leader.status.revision && before.raftIndex <= leader.status.raftIndex;
+function isOnlyLagging({ sample }: Observation, { leader }: Observation, own: StatusSample | undefined): boolean {
+  if (own === undefined || own.revision > leader.status.revision || own.raftIndex > leader.status.raftIndex)
+    return false;
+  return own.term === leader.status.term || sample.members.some(({ status }) => status === own);
 }
 
 /** Deleting keys that were written during the observation, as a benchmark does, is not a loss. */
@@ -130,6 +176,7 @@ const hasLostMostKeys = (fewestKeys: number, last: Observation, now: Observation
   fewestKeys >= minKeys && (now.contents.keys ?? Number.NaN) < Math.min(fewestKeys, last.contents.keys ?? 0) / 2;
 
 function isRecovered({ kind, before }: Rollback, last: Observation, now: Observation): boolean {
+  if (kind === 'log') return false;
   if (kind === 'voters') return now.contents.voters.length >= before.voters.length;
   if (kind !== 'revision') return (now.contents.keys ?? Number.NaN) >= (before.keys ?? Number.NaN);
   const hasRegainedRevision = last.contents.revision < before.revision && now.contents.revision >= before.revision;

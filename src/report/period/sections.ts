@@ -1,3 +1,4 @@
+import { describeRollback } from '../../model/checks/storage/rollback.ts';
 import { listForms } from '../../model/core/message.ts';
 import { severityLabels } from '../../model/core/severity.ts';
 import { isPresent } from '../../model/core/step.ts';
@@ -229,7 +230,9 @@ function explainDataLoss(period: Period): string {
       return `The samples show no loss of stored data: the revision ${trend} ${formatInteger(data.to)} and never decreased, and no member reported corruption.`;
     }
     case 'rolled-back':
-      return `Stored writes were lost: at ${formatPeriodTime(period, data.at)} the revision dropped from ${formatInteger(data.from)} to ${formatInteger(data.to)}, as it does when a backup is restored.`;
+      return `Stored writes were lost: at ${formatPeriodTime(period, data.at)} ${describeRollback(data.rollback)}, as it does when a backup is restored.`;
+    case 'changed':
+      return `Data loss is unknown: at ${formatPeriodTime(period, data.at)} ${describeRollback(data.rollback)}.`;
     case 'behind':
       return `Data loss is unknown: the revision had reached ${formatInteger(data.from)}, and the members that responded at the end had ${formatInteger(data.to)}.`;
     case 'other-cluster':
@@ -237,7 +240,7 @@ function explainDataLoss(period: Period): string {
     case 'corrupt':
       return `Data loss is unknown: at ${formatPeriodTime(period, data.at)} the CORRUPT alarm was active.`;
     case 'unknown':
-      return 'Data loss is unknown: that needs the revision of the last sample and of an earlier one.';
+      return 'Data loss is unknown: that needs a response from the leader at the end, and an earlier sample.';
   }
 }
 

@@ -1,9 +1,10 @@
+import { describeRollback } from '../../model/checks/storage/rollback.ts';
 import type { StateColor } from '../../model/summary/state-definition.ts';
 import type { Period } from '../../model/timeline/period/period.ts';
 import type { PeriodRow } from '../../model/timeline/period/period-timeline.ts';
 import { compareBadges, isProblemState, nameAbsence } from '../../model/timeline/period/period-timeline.ts';
 import { compareNames } from '../../model/view/members.ts';
-import { formatInteger, formatTimes, joinLabels, joinNames, plural } from '../../util/format.ts';
+import { formatTimes, joinLabels, joinNames, plural } from '../../util/format.ts';
 import { formatPeriodTime, formatSpanLength, formatSpanTotal } from './format-time.ts';
 
 /** States the impact and its cause in one or two sentences. */
@@ -60,8 +61,7 @@ function describeAbsentMembers({ timeline, to }: Period, { at, endedAt = to }: P
 }
 
 function describeService({ writes, gaps, leaderChanges, clientImpact, data, timeline }: Period): string {
-  if (data.kind === 'rolled-back')
-    return `Stored data was lost when the revision dropped from ${formatInteger(data.from)} to ${formatInteger(data.to)}`;
+  if (data.kind === 'rolled-back') return `Stored data was lost when ${describeRollback(data.rollback)}`;
   if (!writes.wasKnown) return 'It is unknown whether writes worked';
   const isUnobserved = timeline.some(({ badge }) => badge?.label === 'NO ANSWER');
   if (clientImpact.count > 0 && !isUnobserved) return `Clients were affected for ${formatSpanTotal(clientImpact)}`;

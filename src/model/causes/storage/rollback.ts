@@ -91,6 +91,11 @@ const adviceByKind: Readonly<Record<Rollback['kind'], (context: CauseContext, ro
     effect: 'Reads and writes work. Client caches can hold lost data.',
     steps: [adviseClientRestart(context)],
   }),
+  log: (context) => ({
+    reason: 'a snapshot was probably restored',
+    effect: 'Reads and writes work. Any writes after that snapshot are lost.',
+    steps: [adviseClientRestart(context)],
+  }),
   voters: (context, { before, after }) => {
     const removed = before.voters.filter(({ label }) => !after.voters.some((voter) => voter.label === label));
     const survivor = pickLeaderOrVoter(context.view);

@@ -14,7 +14,7 @@ export const rollbackCheck: Check = {
   runbook: 'data-inconsistency',
   states: ['no-tolerance', 'unhealthy'],
   inputs:
-    'revision, etcd_debugging_mvcc_keys_total and the member list, now and in earlier samples; the data of a local member that is down',
+    'revision, raft index, term, etcd_debugging_mvcc_keys_total and the member list, now and in earlier samples; the data of a local member that is down',
   evaluate: (facts, { moment }) => {
     const other = moment.sample.diagnostics?.otherHistory;
     if (other !== undefined)
@@ -44,13 +44,14 @@ export function describeOtherHistory({ members, revision }: Facts, other: OtherH
 /** "the revision dropped from 171 to 21" */
 export function describeRollback({ kind, before, after }: Rollback): string {
   const { prefix, count } = kinds[kind];
+  if (count === undefined) return prefix;
   return `${prefix} ${formatInteger(count(before))} to ${formatInteger(count(after))}`;
 }
 
 type RollbackKind = {
   readonly severity: Severity;
   readonly prefix: string;
-  readonly count: (state: ClusterContents) => number | bigint;
+  readonly count?: (state: ClusterContents) => number | bigint;
   readonly remedy: string;
 };
 
@@ -67,6 +68,11 @@ const kinds: Readonly<Record<Rollback['kind'], RollbackKind>> = {
     severity: 'warning',
     prefix: 'the key count dropped from',
     count: countKeys,
+    remedy: 'Restart every etcd client: their caches can hold lost data.',
+  },
+  log: {
+    severity: 'warning',
+    prefix: 'the raft log started again',
     remedy: 'Restart every etcd client: their caches can hold lost data.',
   },
   voters: {

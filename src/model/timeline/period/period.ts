@@ -8,7 +8,7 @@ import type { StateColor } from '../../summary/state-definition.ts';
 import { getBadge } from '../../summary/states.ts';
 import { listLeaderChanges } from '../../view/leadership.ts';
 import type { ClusterView } from '../../view/view.ts';
-import { createRevisionTracker, type DataVerdict } from './data-loss.ts';
+import { createDataLossTracker, type DataVerdict } from './data-loss.ts';
 import { createMemberPeriod, getPeriodState, type MemberAggregator, type MemberPeriod } from './member-period.ts';
 import type { PeriodTimeline } from './period-timeline.ts';
 import { createPeriodTimeline, isWriteOutage } from './period-timeline.ts';
@@ -79,7 +79,7 @@ export function createPeriod(since = Number.NEGATIVE_INFINITY): PeriodAggregator
   const leader = createAvailability();
   const writes = createAvailability();
   const clientImpact = createSpanTracker();
-  const revisions = createRevisionTracker();
+  const dataLoss = createDataLossTracker();
   const columns = createDownsampler();
   const timeline = createPeriodTimeline(since);
   const counts = { samples: 0, seconds: 0, missingSeconds: 0, intervalSeconds: 0, leaderChanges: 0, gaps: noSpans };
@@ -88,7 +88,7 @@ export function createPeriod(since = Number.NEGATIVE_INFINITY): PeriodAggregator
 
   function shiftClock(ms: number): void {
     counts.gaps = shiftSpans(counts.gaps, ms);
-    for (const part of [revisions, columns, timeline, ...members.values()]) part.shiftClock(ms);
+    for (const part of [dataLoss, columns, timeline, ...members.values()]) part.shiftClock(ms);
   }
 
   function countSample(moment: Moment): void {
@@ -114,7 +114,7 @@ export function createPeriod(since = Number.NEGATIVE_INFINITY): PeriodAggregator
       const { sample } = moment;
       if (last && moment.clockShiftMs !== last.clockShiftMs) shiftClock(moment.clockShiftMs - last.clockShiftMs);
       countSample(moment);
-      revisions.add(sample);
+      dataLoss.add(moment);
       const isOutage = isWriteOutage(view);
       writes.add(moment, isOutage, isOutage || getWritesState(moment) === 'ok');
       leader.add(moment, isLeaderless(moment, view));
@@ -142,7 +142,7 @@ export function createPeriod(since = Number.NEGATIVE_INFINITY): PeriodAggregator
         leader: leader.result(),
         writes: writes.result(),
         clientImpact: clientImpact.result(),
-        data: revisions.result(),
+        data: dataLoss.result(),
         columns: chart,
       };
     },
