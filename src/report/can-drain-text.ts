@@ -2,6 +2,7 @@ import type { Step } from '../model/core/step.ts';
 import { answerLabels, type DrainAssessment, getDrainExitCode } from '../model/maintenance/can-drain.ts';
 import { explainDenial, listAuthErrors } from '../model/sample/connection-errors.ts';
 import { formatCause } from '../model/view/cause.ts';
+import { explainFailedSetup } from '../model/view/failed-discovery.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import { clean, cleanLines, type PrintableText } from '../text/clean.ts';
 import { formatDuration } from '../util/format.ts';
@@ -14,6 +15,8 @@ export function formatNoMember(view: ClusterView): PrintableText {
     const { reason, remedy } = explainDenial(denial);
     return cleanLines(wrapParagraph(reason, 'UNKNOWN: ') + formatPrerequisites([remedy]));
   }
+  const failure = explainFailedSetup(view);
+  if (failure !== undefined) return cleanLines(wrapParagraph(failure, 'UNKNOWN: '));
   const [worst] = view.causes;
   const detail = worst === undefined ? '' : `. ${formatCause(worst)}`;
   const advice = formatPrerequisites(worst?.next.slice(0, 1) ?? []);

@@ -25,7 +25,8 @@ function formatWithEnding(fullView: ClusterView, options: ReportOptions, formatE
   const view = shortenViewNames(fullView);
   if (view.kubernetes?.problem !== undefined) return formatKubernetesProblem(view.kubernetes.problem);
   const brief = buildBrief(view, options);
-  return redactUrls(cleanLines(brief.text + formatEnding(view, brief, options)));
+  const ending = view.isEtcdAbsent ? '' : formatEnding(view, brief, options);
+  return redactUrls(cleanLines(brief.text + ending));
 }
 
 /** Nothing was measured, so the reason is the whole report. */

@@ -25,6 +25,7 @@ export function explainMissingData(
   const denial = view.members.length === 0 ? findDenialReason(view) : undefined;
   // The brief report gives the reason, and a cause has better advice.
   if (view.members.length === 0 && (denial !== undefined || view.causes.length > 0)) return [];
+  if (view.fallbackReason !== undefined && !verbose) return [];
   if (view.kubernetes !== undefined) lines.push(onlyKubernetes);
   else if (listLeaderlessEndpoints(view).length > 0) lines.push('Nothing was measured: the login needs a leader.');
   else if (view.members.length === 0) lines.push(noMember);

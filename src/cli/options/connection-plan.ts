@@ -51,6 +51,7 @@ export function planConnection(
     origin: discovered?.origin,
     discoveryWarning: discovered?.warning,
     fallbackReason: discovered?.fallbackReason,
+    isEtcdAbsent: discovered?.isEtcdAbsent,
     untrustedUser: owner?.trusted === false ? owner.name : undefined,
     hostRoot: raw.hostRoot?.value,
     ...resolveDirectories(raw, discovered),
@@ -105,6 +106,7 @@ function resolveTls(raw: RawConnection, discovered: DiscoveryResult | undefined)
     keyFrom: raw.key?.from,
     insecureSkipVerify: parseSetting(raw, 'insecureSkipTlsVerify'),
     ...((pair?.ca ?? pair?.cert) && raw.cacert === undefined && { isDiscovered: true }),
+    ...(discovered?.warning !== undefined && found === undefined && { guessedEndpoint: defaultEndpoint }),
   };
 }
 

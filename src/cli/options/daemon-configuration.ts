@@ -56,6 +56,8 @@ export async function readDaemonConfig(
   const daemonPlan = {
     ...addCustomFamilies(plan, thresholds),
     connection,
+    // A daemon is deployed where an etcd is expected, so a missing one must raise an alert.
+    isEtcdAbsent: false,
     kubernetes: usesKubernetes ? plan.kubernetes : undefined,
     daemons: resolvePeerDaemons(plan, startSettings),
   };

@@ -1,4 +1,5 @@
 import type { DiscoveredEtcd } from '../../collector/discovery/candidate.ts';
+import type { Discovery } from '../../collector/discovery/discover.ts';
 import type { DistributionId } from '../../model/commands/distributions.ts';
 import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { getUrlPort } from '../../util/address.ts';
@@ -18,6 +19,8 @@ export type DiscoveryResult = {
   readonly warning?: string | undefined;
   /** Why the default addresses are used although this host has an etcd, and what to do. */
   readonly fallbackReason?: string | undefined;
+  /** Whether this host has no trace of an etcd. */
+  readonly isEtcdAbsent?: boolean | undefined;
   /** Set if the skipped etcd is running, so that maintenance could target the wrong cluster. */
   readonly maintenanceError?: string | undefined;
   /** Set if this node is not meant to run etcd, so that polling the default endpoint would report a false outage. */
@@ -30,8 +33,7 @@ export async function discoverIfNeeded(settings: RawConnection): Promise<Discove
   const isExported = endpoints?.from === 'ETCDCTL_ENDPOINTS' && cert?.from === 'ETCDCTL_CERT';
   if ((endpoints !== undefined && !isExported) || discoverySrv !== undefined) return undefined;
   const hostRoot = await runDeferredReads(() => resolveHostRoot(settings));
-  const { discover, explainFailedDiscovery, explainNodeWithoutEtcd, explainSkippedEtcd, formatFallbackWarning } =
-    await import('../../collector/discovery/discover.ts');
+  const { discover, explainSkippedEtcd, formatFallbackWarning } = await import('../../collector/discovery/discover.ts');
   const search = (options: Parameters<typeof discover>[0] = {}) =>
     runDeferredReads(() => discover({ hostRoot, acceptsDamaged: true, ...options }));
   const describe = async ({ found, id }: NonNullable<ReturnType<typeof discover>['chosen']>) => {
@@ -47,23 +49,38 @@ export async function discoverIfNeeded(settings: RawConnection): Promise<Discove
   const byDataDir = settings.dataDir && (await search({ dataDir: settings.dataDir.value }));
   // `--data-dir` can belong to an etcd that discovery cannot find.
   const discovery = byDataDir?.chosen ? byDataDir : await search();
-  const { chosen, candidates, skipped } = discovery;
+  const { chosen, skipped } = discovery;
   const problems = skipped && {
     warning: formatFallbackWarning(discovery),
     maintenanceError: skipped.outcome.unreadEtcd === 'running' ? explainSkippedEtcd(skipped) : undefined,
   };
-  if (chosen === undefined)
-    return runDeferredReads(() => ({
-      ...problems,
-      found: undefined,
-      fallbackReason: skipped && (skipped.outcome.state === 'denied' ? needsRoot : explainSkippedEtcd(skipped)),
-      noEtcdError: (settings.dataDir ?? settings.metricsUrls) ? undefined : explainNodeWithoutEtcd(discovery, hostRoot),
-      origin: `the default, because discovery found no etcd: ${explainFailedDiscovery(candidates, hostRoot)}`,
-    }));
+  if (chosen === undefined) return { ...problems, ...(await describeFailure(discovery, settings, hostRoot)) };
   return { ...problems, ...(await describe(chosen)), origin: `discovery: ${chosen.distribution}, ${chosen.path}` };
 }
 
-const needsRoot = "run as root: etcd's settings and certificates are not readable";
+async function describeFailure(
+  discovery: Discovery,
+  settings: RawConnection,
+  hostRoot: string,
+): Promise<DiscoveryResult> {
+  const { explainFailedDiscovery, explainNodeWithoutEtcd, explainSkippedEtcd, isEtcdAbsent } = await import(
+    '../../collector/discovery/discover.ts'
+  );
+  const { candidates, skipped } = discovery;
+  const { cert, dataDir, metricsUrls } = settings;
+  const reason = skipped && (skipped.outcome.state === 'denied' ? needsRoot : explainSkippedEtcd(skipped));
+  const expectsEtcd = (dataDir ?? metricsUrls) !== undefined;
+  return runDeferredReads(() => ({
+    found: undefined,
+    // A user who passes a certificate or a metrics page does not depend on etcd's own files.
+    fallbackReason: (cert ?? metricsUrls) ? undefined : reason,
+    noEtcdError: expectsEtcd ? undefined : explainNodeWithoutEtcd(discovery, hostRoot),
+    isEtcdAbsent: !expectsEtcd && isEtcdAbsent(discovery, hostRoot),
+    origin: `the default, because discovery found no etcd: ${explainFailedDiscovery(candidates, hostRoot)}`,
+  }));
+}
+
+const needsRoot = "run as root to read etcd's settings and certificates";
 
 /** Matches the etcd that `etcdoc env` exported. Clusters on one host can share a certificate, but not a port. */
 const matchExported =

@@ -3,6 +3,7 @@ import {
   distributionProfiles,
   getDistributionProfile,
 } from '../../model/commands/distributions.ts';
+import { noEtcdAdvice, noEtcdText } from '../../model/view/failed-discovery.ts';
 import { deferredFs } from '../../system/guarded-fs/deferred-fs.ts';
 import { pathExists } from '../../system/regular-file.ts';
 import { tryOr } from '../../system/try-or.ts';
@@ -121,7 +122,10 @@ function addUnit(host: HostFiles, chosen: ChosenCandidate, candidates: readonly 
 export function dropFallbacks<Entry extends { readonly id: DistributionId; readonly outcome: DiscoveryOutcome }>(
   entries: readonly Entry[],
 ): readonly Entry[] {
-  const unread = entries.findIndex(({ outcome }) => outcome.unreadEtcd !== undefined);
+  const unread = entries.findIndex(
+    ({ id, outcome: { state, unreadEtcd, isDescribedByUnit } }) =>
+      unreadEtcd !== undefined || (id === runningProcess.id && state === 'denied' && isDescribedByUnit === undefined),
+  );
   return entries.filter(
     ({ id }, index) => unread < 0 || index <= unread || id === runningProcess.id || id === apiserver.id,
   );
@@ -172,7 +176,20 @@ export function explainFailedDiscovery(candidates: readonly Candidate[], hostRoo
   if (!canSeePath(visibility, hostRoot)) return explainInvisible(visibility, "the host's files");
   const withoutEtcd = findFirst('not-etcd');
   if (withoutEtcd?.outcome.state === 'not-etcd') return withoutEtcd.outcome.reason;
-  return 'no etcd was found on this host: run on a control-plane node, or pass --endpoints or --kubeconfig';
+  return `${noEtcdText}: ${noEtcdAdvice}`;
+}
+
+/** These remain after an operator has stopped etcd by moving its manifest away. */
+const leftoverPaths = ['/var/lib/etcd/member', '/etc/kubernetes/pki/etcd'];
+
+/** Whether the host is visible, and has neither the settings of an etcd nor its data. */
+export function isEtcdAbsent({ candidates }: Discovery, hostRoot: string): boolean {
+  const host = openHost(hostRoot);
+  return (
+    candidates.every(({ outcome }) => outcome.state === 'absent') &&
+    leftoverPaths.every((path) => host.read(path).state === 'absent') &&
+    canSeePath(detectVisibility({ hostRoot }), hostRoot)
+  );
 }
 
 /** Returns the reason if this node is set up without etcd and nothing listens at the default addresses either. */

@@ -33,8 +33,8 @@ export async function probeApiServerClient(
   const failures: ClientProbe[] = [];
   for (const endpoint of endpoints) {
     let error = await request(endpoint, tls);
-    // A renewal writes the key and the certificate one after the other.
-    if (error?.kind === 'tls') error = await sleep(200).then(() => request(endpoint, tls));
+    // A renewal writes the key and the certificate one after the other. Unusable files have no error code.
+    if (error?.kind === 'tls' && error.code === undefined) error = await sleep(200).then(() => request(endpoint, tls));
     if (error?.kind === 'timeout') return undefined;
     if (error === undefined) return { endpoint };
     failures.push({ endpoint, error });

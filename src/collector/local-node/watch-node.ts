@@ -6,7 +6,8 @@ import type { NodeWatcher } from '../host/local-hosts.ts';
 import type { LocalConnection } from '../wal/local-connection.ts';
 import type { createNodeInspector, NodeQuery } from './inspect-node.ts';
 
-const inspectEverySeconds = { healthy: 60, troubled: 6 };
+/** etcd logs each rejected probe of the API server's certificate. */
+const inspectEverySeconds = { healthy: 60, troubled: 6, rejected: 20 };
 
 /**
  * Adds what this host shows about its own etcd to each sample. The inspection runs in the background, and is pending
@@ -39,7 +40,8 @@ export function watchLocalNode(connection: LocalConnection, signal: AbortSignal)
     const state = `${member?.id} ${member?.host?.etcdStartSeconds} ${member && hasResponded(member)} ${member?.statusError?.kind}`;
     const node = last?.state === state ? last.node : undefined;
     const isTroubled = (member ? !hasResponded(member) : sample.endpoints.length > 0) || (node && hasTrouble(node));
-    const seconds = inspectEverySeconds[isTroubled ? 'troubled' : 'healthy'];
+    const trouble = node?.apiServer?.error?.kind === 'tls' ? 'rejected' : 'troubled';
+    const seconds = inspectEverySeconds[isTroubled ? trouble : 'healthy'];
     if (!isInspecting && (node === undefined || isDue(sample.mono, last?.mono, seconds, sample.intervalSeconds)))
       void refresh(query, state);
     return node ?? { isPending: true };

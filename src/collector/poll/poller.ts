@@ -226,14 +226,23 @@ async function sampleWithoutCluster(
   // The pages are the only source now, so a slow one gets the rest of the time.
   await metricsUrls.waitForIdentification();
   const deadlineAt = Math.max(deadlines.deadlineAt, performance.now() + timeoutMs / 2);
-  const failures = cluster.listUnassigned().map((failure) => appendOrigin(failure, connection.origin));
   const pages = metricsUrls.listIdentified();
+  const unassigned = cluster.listUnassigned();
+  const { fallbackReason, origin } = connection;
+  const isClosed = pages.length === 0 && unassigned.every(({ error }) => error.code === 'port-closed');
+  const isEtcdAbsent = connection.isEtcdAbsent && isClosed;
+  const failures = unassigned.map((failure) =>
+    isEtcdAbsent || fallbackReason ? failure : appendOrigin(failure, origin),
+  );
   const members = await Promise.all(pages.map((page) => readMetricsOnly(page, failures[0]?.error, deadlineAt)));
   // Without endpoints only the metrics pages can fail.
   const endpoints = context.endpoints.length > 0 ? failures : metricsUrls.listFailed();
   const sample = { ...time, certificates: certificates.getExpiries(), members, endpoints, ...collectNotices(context) };
-  const { fallbackReason } = connection;
-  return addProbes(context, fallbackReason && members.length > 0 ? { ...sample, fallbackReason } : sample);
+  return addProbes(context, {
+    ...sample,
+    ...(fallbackReason && { fallbackReason }),
+    ...(isEtcdAbsent && { isEtcdAbsent }),
+  });
 }
 
 async function addProbes(context: PollContext, polled: ClusterSample): Promise<ClusterSample> {

@@ -169,6 +169,7 @@ export const sampleSchema = z.object({
   endpoints: z.array(endpoint),
   kubernetes: kubernetes.optional(),
   fallbackReason: zText.optional(),
+  isEtcdAbsent: z.boolean().optional(),
   unasked: z.array(unpolledMember).max(samples.maxPolledMembers).readonly().optional(),
   reservation: maintenanceLock.optional(),
   lockProblem: z.enum(['denied', 'unreadable']).optional(),

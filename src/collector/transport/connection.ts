@@ -37,6 +37,8 @@ export type Connection = {
   readonly discoveryWarning?: string | undefined;
   /** Why discovery fell back to the default addresses although this host has an etcd. */
   readonly fallbackReason?: string | undefined;
+  /** Whether discovery saw the whole host, and found neither an etcd nor its data. */
+  readonly isEtcdAbsent?: boolean | undefined;
   /** The user whose process named the endpoints, when that user must not get a password: `mallory (uid 1000)`. */
   readonly untrustedUser?: string | undefined;
   /** Where the host's root is mounted, if not at `/`. */
@@ -85,6 +87,8 @@ export type TlsFiles = {
   readonly keyFrom?: string | undefined;
   /** The files are the node's own, so a damaged one fails each handshake instead of being a usage error. */
   readonly isDiscovered?: boolean | undefined;
+  /** An http endpoint that is only a default, because the settings of this host's etcd are unusable. */
+  readonly guessedEndpoint?: string | undefined;
   readonly insecureSkipVerify?: boolean | undefined;
 };
 

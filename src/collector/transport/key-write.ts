@@ -3,5 +3,7 @@ export type KeyWrite =
   | { readonly kind: 'put'; readonly key: Uint8Array; readonly value: Uint8Array; readonly bytes: number }
   | { readonly kind: 'delete'; readonly key: Uint8Array; readonly bytes: number };
 
-/** etcdoc tests writes by deleting a key with this prefix, which never exists. */
-export const noopKeyPrefix = 'etcdoc/no-such-key/';
+export const perfKeyPrefix = 'etcdoc/perf/';
+
+/** Matches etcdoc's lock, wait list and write tests. A benchmark is real load, which needs its explanation. */
+export const isBookkeepingKey = (key: string): boolean => key.startsWith('etcdoc/') && !key.startsWith(perfKeyPrefix);

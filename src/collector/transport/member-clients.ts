@@ -15,7 +15,7 @@ import { openTlsStore } from './tls-store.ts';
 /** One lazily opened client per member. A member-specific call reaches that member or fails. */
 export type MemberClients = ReturnType<typeof createMemberClients>;
 
-type KnownMembers = Pick<ClusterView, 'members' | 'clusterId'>;
+type KnownMembers = Pick<ClusterView, 'members' | 'clusterId' | 'fallbackReason'>;
 
 export const createClientContext = (connection: Connection): ClientContext => ({
   dialTimeoutMs: connection.dialTimeoutMs,
@@ -75,11 +75,14 @@ function toTargetMember(view: KnownMembers, id: string, { endpoints, commandTime
   };
 }
 
-function requireEndpoint({ members }: Pick<ClusterView, 'members'>, memberId: string): string {
+function requireEndpoint({ members, fallbackReason }: KnownMembers, memberId: string): string {
   const member = members.find(({ id }) => id === memberId);
   if (!member) throw new Error(`member ${memberId} is not in the view`);
   const endpoint = getApiEndpoint(member);
   if (endpoint === undefined)
-    throw new EtcdError('other', 'only its metrics URL is known: pass its endpoint with --endpoints');
+    throw new EtcdError(
+      'other',
+      `only its metrics URL is known: ${fallbackReason ?? 'pass its endpoint with --endpoints'}`,
+    );
   return endpoint;
 }

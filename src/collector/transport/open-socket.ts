@@ -1,11 +1,12 @@
 import type { X509Certificate } from 'node:crypto';
 import { connect as connectTcp, isIP, type Socket } from 'node:net';
-import { connect as connectTls, type TLSSocket } from 'node:tls';
+import { checkServerIdentity, connect as connectTls, type TLSSocket } from 'node:tls';
 import { startDeadline } from '../../system/deadline.ts';
 import { createDnsLookup } from '../../system/host-addresses.ts';
-import { getUrlPort, stripBrackets } from '../../util/address.ts';
+import { getUrlPort, isLoopback, stripBrackets } from '../../util/address.ts';
 import { toConnectionError } from './connection-errors.ts';
 import { EtcdError } from './etcd-error.ts';
+import { pickServerName } from './server-name.ts';
 import { explainServerCertError } from './tls-errors.ts';
 import type { TlsMaterial } from './tls-store.ts';
 
@@ -81,9 +82,13 @@ export function toSocketTarget(url: URL, dnsTimeoutMs: number) {
 }
 
 function openTlsSocket(target: ReturnType<typeof toSocketTarget>, tls: TlsMaterial, protocol: string): TLSSocket {
+  const { host } = target;
+  // A proxy in front of a remote member could refuse a server name that it does not know.
+  const omitsName = isIP(host) > 0 && !isLoopback(host) && tls.context !== undefined;
   const socket = connectTls({
     ...target,
-    ...(isIP(target.host) === 0 ? { servername: target.host } : {}),
+    ...(omitsName ? {} : { servername: pickServerName(host) }),
+    checkServerIdentity: (_, certificate) => checkServerIdentity(host, certificate),
     ...(tls.context === undefined ? {} : { secureContext: tls.context }),
     ALPNProtocols: [protocol],
     // `verifyServer` checks the certificate before any data is sent. Node's own rejection would not expose it.

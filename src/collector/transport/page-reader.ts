@@ -6,6 +6,7 @@ import { createDeadlineErrors, EtcdError } from './etcd-error.ts';
 import { sendHedged } from './hedged-request.ts';
 import { openSocket } from './open-socket.ts';
 import type { OpenSocket, PageAgent, PageRequest, ResponseHead } from './page-agent.ts';
+import { createRejectionBackoff } from './rejection-backoff.ts';
 import type { TlsStore } from './tls-store.ts';
 
 /** Reads pages over connections that stay open between reads. */
@@ -43,9 +44,13 @@ export function createHttpPageReader({ tls, dialTimeoutMs, signal: stop, ...opti
   const grpcOnlyHosts = new Set<string>();
   /** The time of each host's last slow response, unless a second connection was faster. */
   const slowAt = new Map<string, number>();
+  const backoff = createRejectionBackoff(tls, dialTimeoutMs);
+  const dial = async (url: URL, signal: AbortSignal) => {
+    await backoff.admit(url, signal);
+    return openSocket(url, { tls: tls.current(), timeoutMs: dialTimeoutMs, protocol: 'http/1.1', signal });
+  };
   const connect: OpenSocket = (url, done) => {
-    const { signal } = connecting;
-    openSocket(url, { tls: tls.current(), timeoutMs: dialTimeoutMs, protocol: 'http/1.1', signal }).then(
+    dial(url, connecting.signal).then(
       ({ socket }) => {
         // After a TLS alert the socket emits an error and then ends normally. undici would report only the end.
         socket.once('error', (error) => socket.destroy(error));
@@ -106,10 +111,13 @@ export function createHttpPageReader({ tls, dialTimeoutMs, signal: stop, ...opti
         const { body, clock } = await raceAbort(deadline, fetchHedged(url, deadline, deadlineMs));
         const mono = performance.now();
         const seconds = (mono - started) / 1000;
+        backoff.record(url);
         return { body, seconds, mono, ...(clock && { clock }) };
       } catch (error) {
         if (deadline.aborted) throw deadline.reason;
-        throw toConnectionError(error, { url, tls: tls.current(), lacksHttp1: grpcOnlyHosts.has(url.host) });
+        const failure = toConnectionError(error, { url, tls: tls.current(), lacksHttp1: grpcOnlyHosts.has(url.host) });
+        backoff.record(url, failure);
+        throw failure;
       } finally {
         done();
       }

@@ -1,5 +1,5 @@
 import type { X509Certificate } from 'node:crypto';
-import { connect as connectTcp, isIP } from 'node:net';
+import { connect as connectTcp } from 'node:net';
 import { connect as connectTls, type TLSSocket } from 'node:tls';
 import type { KnownPeer, PeerPortSample, PortState } from '../../model/sample/peer-port-sample.ts';
 import { maxPolledMembers } from '../../model/sample/sample.ts';
@@ -9,6 +9,7 @@ import { shorten, shortenAll } from '../../text/shorten.ts';
 import { getUrlPort } from '../../util/address.ts';
 import { toSocketTarget } from './open-socket.ts';
 import { describeCertificate } from './peer-certificate.ts';
+import { pickServerName } from './server-name.ts';
 
 export type PeerPortOptions = {
   readonly timeoutMs: number;
@@ -121,7 +122,7 @@ export function probePort(
     const socket = isSecure
       ? connectTls({
           ...target,
-          ...(isIP(target.host) === 0 && { servername: target.host }),
+          servername: pickServerName(target.host),
           rejectUnauthorized: false,
         })
       : connectTcp(target);

@@ -1,7 +1,8 @@
 import { randomBytes, X509Certificate } from 'node:crypto';
-import { connect, isIP } from 'node:net';
+import { connect } from 'node:net';
 import { toSocketTarget } from './open-socket.ts';
 import { probePort } from './port-probe.ts';
+import { pickServerName } from './server-name.ts';
 
 export type ServerHello = {
   /** The server's certificate comes first. Empty if the server sent none. */
@@ -24,6 +25,12 @@ export async function readServerHello(url: URL, timeoutMs: number, signal: Abort
   // The server can require TLS 1.3, which encrypts the certificate.
   const { certificate } = await probePort(new URL('/version', url), timeoutMs, signal);
   return { chain: certificate ? [certificate] : [] };
+}
+
+/** Whether the port answers a TLS handshake. etcd sees a client that hangs up, not one that it has to reject. */
+export async function speaksTls(url: URL, timeoutMs: number, signal: AbortSignal): Promise<boolean> {
+  const { chain, alert } = await exchangeHellos(url, timeoutMs, signal);
+  return chain.length > 0 || alert !== undefined;
 }
 
 /** Returns undefined while more bytes are needed. */
@@ -87,7 +94,7 @@ function buildClientHello(host: string): Buffer {
     (hex.length / 2).toString(16).padStart(2 * lengthBytes, '0') + hex;
   const listExtension = (type: string, hex: string) => type + withLength(2, withLength(2, hex));
   const extensions = [
-    isIP(host) === 0 ? listExtension('0000', `00${withLength(2, Buffer.from(host).toString('hex'))}`) : '', // server_name
+    listExtension('0000', `00${withLength(2, Buffer.from(pickServerName(host)).toString('hex'))}`), // server_name
     listExtension('000a', '001d001700180019'), // supported_groups: X25519 and the NIST curves
     listExtension('000d', '0403050306030807080408050806040105010601'), // signature_algorithms: ECDSA, Ed25519, RSA
     '000b00020100', // ec_point_formats: uncompressed

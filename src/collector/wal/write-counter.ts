@@ -16,7 +16,7 @@ import { parseNodeState } from '../etcd-files/kubernetes-objects.ts';
 import { decodeUtf8 } from '../etcd-files/protobuf-fields.ts';
 import type { RaftRequest } from '../etcd-files/raft-requests.ts';
 import type { IsServerName } from '../etcd-files/server-names.ts';
-import { type KeyWrite, noopKeyPrefix } from '../transport/key-write.ts';
+import { isBookkeepingKey, type KeyWrite } from '../transport/key-write.ts';
 
 /** Kubernetes supports up to 5,000 nodes. */
 const maxTracked = { writers: 1000, keys: 5000, nodes: 20_000 };
@@ -85,8 +85,8 @@ export function createWriteCounter(skipNodes = false, isServerName?: IsServerNam
 
   const addWrite = (write: KeyWrite, user: string | undefined, listener: WalListener | undefined, weight: number) => {
     const { key, scope } = parseCached(formatKey(write.key));
-    // etcdoc's write test changes nothing, and would be the main writer of a quiet cluster.
-    if (write.kind === 'delete' && key.startsWith(noopKeyPrefix)) return;
+    // Otherwise etcdoc would be the main writer of a quiet cluster.
+    if (isBookkeepingKey(key)) return;
     const { writer, owner } = findAuthor(write, scope, user);
     if (scope.resource === 'nodes' && !skipNodes) addNode(key, write);
     listener?.onWrite(key, scope, write);

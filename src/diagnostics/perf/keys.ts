@@ -1,10 +1,10 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { perfKeyPrefix } from '../../collector/transport/key-write.ts';
 import type { MemberView } from '../../model/view/view.ts';
 import { formatCount, formatDuration, plural } from '../../util/format.ts';
 import type { WritingContext } from '../diagnostic.ts';
 
-export const perfKeyPrefix = 'etcdoc/perf/';
 /** Sizes as in `etcdctl check perf`. */
 const keyBytes = 256;
 const valueBytes = 1024;

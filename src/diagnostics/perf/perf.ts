@@ -1,4 +1,5 @@
 import { type MemberWatch, watchMembers } from '../../collector/poll/watch-members.ts';
+import { perfKeyPrefix } from '../../collector/transport/key-write.ts';
 import { hasNoQuota } from '../../model/core/reading.ts';
 import { findAlarmDenial, formatDenial } from '../../model/sample/connection-errors.ts';
 import { getDiagnosis } from '../../model/summary/diagnosis.ts';
@@ -17,7 +18,7 @@ import {
   type Progress,
   type WritingContext,
 } from '../diagnostic.ts';
-import { bytesPerPut, createPerfKeys, perfKeyPrefix } from './keys.ts';
+import { bytesPerPut, createPerfKeys } from './keys.ts';
 import { type LoadOutcome, perfLoads, runLoad } from './load.ts';
 import { concludePerf, type PerfData } from './result.ts';
 

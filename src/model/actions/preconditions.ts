@@ -7,6 +7,7 @@ import { explainIneligibility, isCaughtUp } from '../maintenance/voter-problems.
 import { findDenialReason, formatDenial } from '../sample/connection-errors.ts';
 import { maxCaughtUpLag } from '../sample/raft-status.ts';
 import { canDisarmSeparately, formatAlarm, getDisarmCorruptArgs } from '../view/alarms.ts';
+import { explainFailedSetup } from '../view/failed-discovery.ts';
 import { removeIssue } from '../view/member-state.ts';
 import { isVoter } from '../view/quorum.ts';
 import type { Alarm, ClusterView, MemberView } from '../view/view.ts';
@@ -56,8 +57,9 @@ const hiddenClusterIds = new Set<ProblemId>(['unreachable', 'member-list', 'alar
 
 /** The result when no member responds, because all are unreachable or etcd rejects our user. */
 export function reportNoResponse(view: ClusterView): NoPlan {
-  const reason = findDenialReason(view);
-  return { kind: 'unknown', reason: reason === undefined ? 'all members are unreachable' : formatDenial(reason) };
+  const denial = findDenialReason(view);
+  const reason = denial === undefined ? explainFailedSetup(view) : formatDenial(denial);
+  return { kind: 'unknown', reason: reason ?? 'all members are unreachable' };
 }
 
 /** Returns why a member cannot become the leader, or undefined if it can. */

@@ -6,6 +6,7 @@ import { getAlarmName } from '../sample/alarms.ts';
 import { findAlarmDenial, findDenialReason, formatDenial } from '../sample/connection-errors.ts';
 import { describeUnknownAlarm } from '../view/alarms.ts';
 import type { Facts } from '../view/facts.ts';
+import { noEtcdAdvice, noEtcdText } from '../view/failed-discovery.ts';
 import { hasIssue } from '../view/member-state.ts';
 import { describeUnqueriedVoters, isVoter, listUnqueriedVoters } from '../view/quorum.ts';
 import type { Alarm, MemberView } from '../view/view.ts';
@@ -65,13 +66,17 @@ export const waitAndRetry = 'wait until that finishes, then try again';
 
 /** Without a member list, nothing else can be evaluated. */
 function checkVisibility(facts: Facts): Refusal<ProblemId> | undefined {
-  const { members, endpoints } = facts;
+  const { members, endpoints, fallbackReason } = facts;
+  if (facts.isEtcdAbsent) return unknown('unreachable', noEtcdText, noEtcdAdvice);
   if (facts.freshness.state === 'stale' || members.every(({ access }) => access === 'down')) {
     const denial = members.length === 0 ? findDenialReason(facts) : undefined;
     if (denial !== undefined) return unknown('unreachable', formatDenial(denial), investigate);
     const brief = 'all members are unreachable';
     const errors = endpoints.map(({ endpoint, error }) => `${endpoint}: ${error.text}`).join('; ');
-    return { ...unknown('unreachable', errors === '' ? brief : `${brief}: ${errors}`, investigate), brief };
+    return {
+      ...unknown('unreachable', errors === '' ? brief : `${brief}: ${errors}`, fallbackReason ?? investigate),
+      brief,
+    };
   }
   if (facts.kubernetes !== undefined) {
     const reason = "a kubeconfig does not reach etcd's member list, alarms or lock";
@@ -79,7 +84,7 @@ function checkVisibility(facts: Facts): Refusal<ProblemId> | undefined {
   }
   if (facts.clusterId !== undefined) return undefined;
   const reason = 'the member list is unknown, so the voters cannot be counted';
-  return unknown('member-list', reason, 'pass a client endpoint with --endpoints');
+  return unknown('member-list', reason, fallbackReason ?? 'pass a client endpoint with --endpoints');
 }
 
 function checkAlarms(facts: Facts): readonly Refusal<ProblemId>[] {

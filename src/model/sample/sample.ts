@@ -245,8 +245,10 @@ export type ClusterSample = {
   readonly endpoints: readonly EndpointSample[];
   /** Set if the cluster is seen only through a kubeconfig. The members are then its etcd nodes. */
   readonly kubernetes?: KubernetesSource | undefined;
-  /** Why etcd's API is out of reach, if only the default metrics page was read as a fallback. */
+  /** Why etcd's API is out of reach, and what to do, if the settings of this host's etcd are unusable. */
   readonly fallbackReason?: string | undefined;
+  /** This host has no trace of an etcd, and nothing listens at the default addresses. */
+  readonly isEtcdAbsent?: boolean | undefined;
   /** Members that were not polled. */
   readonly unasked?: readonly UnpolledMember[] | undefined;
   /** The maintenance lock. Recordings store it under this name. */

@@ -1,5 +1,6 @@
 import { memoizeRecent } from '../../util/collections.ts';
 import { formatDuration, joinLabelsWithCommas, joinNames, plural } from '../../util/format.ts';
+import { capitalize } from '../../util/strings.ts';
 import { formatClock } from '../../util/time.ts';
 import { findCauseDefinition } from '../causes/causes.ts';
 import { isUnusedCluster } from '../causes/load/unusual-load.ts';
@@ -16,6 +17,7 @@ import { deriveEndSignal, deriveMaintenanceStage } from '../maintenance/stage.ts
 import { describeWorstVoter, findVoterProblem } from '../maintenance/voter-problems.ts';
 import { areMembersKnown, findLabelById, isReconnecting } from '../sample/access.ts';
 import type { AnyChart } from '../view/cause.ts';
+import { partialViewText } from '../view/failed-discovery.ts';
 import type { Alert } from '../view/finding.ts';
 import { isStarting, isUnavailable } from '../view/member-state.ts';
 import { compareNames } from '../view/members.ts';
@@ -81,12 +83,22 @@ function diagnose(view: ClusterView): Diagnosis {
       goOn: signal,
     };
   }
-  if (state.level !== 'ok') return { ...diagnoseProblems(view, state, notes), goOn };
+  if (state.level !== 'ok') return { ...addFallbackReason(view, diagnoseProblems(view, state, notes)), goOn };
   const effect = [stage?.detail, describeEffect(state, view)].filter(Boolean).join(' ');
   const badge = toBadge(view, state);
   const heading = addAfterEffect(view, { headline: stage?.headline ?? state.headline(view), brief: stage?.brief });
   const others = rankProblems(view, undefined).filter(({ isStanding }) => isStanding);
   return { ...base, badge, ...heading, effect, goOn, others };
+}
+
+/** Line 2 starts with the way to a full view, whatever the partial one shows. */
+function addFallbackReason({ fallbackReason, members }: ClusterView, diagnosis: Diagnosis): Diagnosis {
+  if (fallbackReason === undefined) return diagnosis;
+  const scope = members.length > 0 && diagnosis.headline !== partialViewText && partialViewText;
+  return {
+    ...diagnosis,
+    effect: [`${capitalize(fallbackReason)}.`, scope, diagnosis.effect].filter(Boolean).join(' '),
+  };
 }
 
 type Heading = Pick<Diagnosis, 'headline' | 'brief'>;
@@ -161,7 +173,8 @@ function diagnoseProblems(view: ClusterView, state: StateDefinition, notes: read
   // If requests fail or a voter is lost, the state describes the effect better than the problem does.
   const isStateWorse = state.outage || state.label === 'AT RISK' || assessService(view) === 'no-connection';
   const effect = (isStateWorse ? undefined : first?.effect) ?? describeEffect(state, view);
-  if (first === undefined) return { ...noProblem, badge, headline: state.headline(view), effect, notes };
+  if (first === undefined)
+    return { ...noProblem, badge, headline: state.headline(view), effect, notes, do: state.steps ?? [] };
   // Several unreachable members share one headline.
   const isUnreachable = ({ isAbsence, subject }: Problem) =>
     isAbsence && view.members.some((member) => member.id === subject && isUnavailable(member));

@@ -1,5 +1,6 @@
 import type { CheckId } from '../core/check-id.ts';
 import type { Level } from '../core/severity.ts';
+import type { Step } from '../core/step.ts';
 import type { ClusterStateId } from '../core/traits.ts';
 import type { ClusterView } from '../view/view.ts';
 
@@ -36,6 +37,8 @@ export type StateDefinition = Omit<Badge, 'color'> & {
   readonly headline: (view: ClusterView) => string;
   /** Describes the requests that still work. */
   readonly stillWorks: string | ((view: ClusterView) => string);
+  /** The advice if no problem has any. */
+  readonly steps?: readonly Step[];
   /** Whether the state itself shows that clients are affected now. An `outage` always does. */
   readonly affectsClients?: (view: ClusterView) => boolean;
   /** Whether the state is due to etcdoc's own connection, and so says nothing about clients. */

@@ -9,6 +9,7 @@ import { findVoterProblem } from '../maintenance/voter-problems.ts';
 import { areMembersKnown, isReconnecting, isUnobservable, seesLeader } from '../sample/access.ts';
 import { findDenialReason } from '../sample/connection-errors.ts';
 import { listUnexplained } from '../view/cause.ts';
+import { lacksCertificates, noEtcdSteps, noEtcdText, partialViewText } from '../view/failed-discovery.ts';
 import {
   describeUnqueriedVoters,
   getBestCaseMargin,
@@ -38,6 +39,15 @@ const withoutLeader = {
  * needs quorum, and free space does not repair inconsistent data.
  */
 const clusterStates: readonly StateDefinition[] = [
+  {
+    label: 'UNKNOWN',
+    level: 'unknown',
+    reason: 'no etcd found',
+    applies: ({ isEtcdAbsent }) => isEtcdAbsent === true,
+    headline: () => `${capitalize(noEtcdText)}.`,
+    stillWorks: 'On a control-plane node, no flags are needed.',
+    steps: noEtcdSteps,
+  },
   {
     label: 'UNKNOWN',
     level: 'unknown',
@@ -199,6 +209,15 @@ const clusterStates: readonly StateDefinition[] = [
   {
     label: 'UNKNOWN',
     level: 'unknown',
+    reason: 'partial view',
+    applies: ({ fallbackReason }) => fallbackReason !== undefined,
+    isGeneric: true,
+    headline: () => partialViewText,
+    stillWorks: 'Other members, quorum and alarms are unknown.',
+  },
+  {
+    label: 'UNKNOWN',
+    level: 'unknown',
     applies: (view) => listUnqueriedVoters(view).length > 0,
     headline: (view) => `${describeUnqueriedVoters(view)}.`,
     stillWorks: 'Fault tolerance is unknown.',
@@ -233,14 +252,6 @@ const clusterStates: readonly StateDefinition[] = [
     id: 'denied',
     headline: () => 'Quorum is unknown: too few voters could be queried.',
     stillWorks: '',
-  },
-  {
-    label: 'NOTICE',
-    level: 'unknown',
-    isInformational: true,
-    applies: ({ fallbackReason }) => fallbackReason !== undefined,
-    headline: () => "Only one member's metrics are visible. They show no problem.",
-    stillWorks: ({ fallbackReason = '' }) => `${capitalize(fallbackReason)}.`,
   },
   {
     label: 'NOTICE',
@@ -288,7 +299,9 @@ function describeMargin({ causes, members }: ClusterView): string {
 }
 
 /** Whether every error could be due to etcdoc's own host, addresses or certificates. */
-function failsOnlyLocally({ members, endpoints }: ClusterView): boolean {
+function failsOnlyLocally(view: ClusterView): boolean {
+  if (lacksCertificates(view)) return true;
+  const { members, endpoints } = view;
   const errors = [...members.map(({ sample }) => sample.statusError), ...endpoints.map(({ error }) => error)];
   return errors.every((error) => error?.kind === 'local' || error?.kind === 'address' || error?.kind === 'tls');
 }

@@ -68,7 +68,8 @@ const hasEnoughVoters = ({ quorum, members, unpolled }: ClusterView): boolean =>
     !members.some(({ sample }) => isUnobservable(sample) && !isReconnecting(sample)));
 
 /** Alarms must be readable, because an alarm blocks all writes in a cluster that otherwise looks healthy. */
-const canReadAlarms = ({ members }: ClusterView): boolean => !areAlarmsHidden(members.map(({ sample }) => sample));
+const canReadAlarms = ({ members, fallbackReason }: ClusterView): boolean =>
+  fallbackReason === undefined && !areAlarmsHidden(members.map(({ sample }) => sample));
 
 /** Causes count because they can outrank their findings. Alarms and divergence count under every rule set. */
 const findWorstSeverity = ({ findings, causes, alarms, members }: ClusterView): Severity =>

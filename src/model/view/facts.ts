@@ -114,6 +114,7 @@ export function deriveFacts(moment: Moment, windowSeconds: number, options: Read
     notices: sample.notices,
     kubernetes: sample.kubernetes,
     fallbackReason: sample.fallbackReason,
+    isEtcdAbsent: sample.isEtcdAbsent,
     rtt,
     silentPairs: findSilentPairs(moment),
   };

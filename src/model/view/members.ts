@@ -1,4 +1,5 @@
 import { guessNodeNames } from '../sample/kubernetes-sample.ts';
+import { explainFailedSetup } from './failed-discovery.ts';
 import type { ClusterView, MemberView } from './view.ts';
 
 const collator = new Intl.Collator('en', { numeric: true });
@@ -40,7 +41,8 @@ export function selectMembersByName<Member>(
 
 /** Explains why no member can be queried. `view` is undefined if no sample arrived in time. */
 export function explainNoMember(view: ClusterView | undefined, endpoints: readonly string[]): string {
-  if (view?.kubernetes?.problem) return view.kubernetes.problem.text;
+  const reason = view && (view.kubernetes?.problem?.text ?? explainFailedSetup(view));
+  if (reason !== undefined) return reason;
   const errors = view?.endpoints ?? [];
   const details = errors.map(({ endpoint, error }) => `${endpoint}: ${error.text}`).join('; ');
   const isDenied = errors.some(({ error }) => error.kind === 'auth');

@@ -113,6 +113,7 @@ export type ClusterView = {
   readonly kubernetes?: KubernetesSource | undefined;
   /** Why only a metrics page is read, if that is a fallback. */
   readonly fallbackReason?: string | undefined;
+  readonly isEtcdAbsent?: boolean | undefined;
   /** Problems of the collector itself. */
   readonly notices?: readonly string[] | undefined;
   /** RTT in seconds, keyed by the id of the measuring member and then by the id of its peer. */

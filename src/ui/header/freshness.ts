@@ -47,6 +47,7 @@ export function selectFreshness(view: ClusterView, facts: FrameFacts): Freshness
 function drawLiveState(view: ClusterView, facts: FrameFacts): Span {
   if (facts.mode === 'replay') return span(formatReplayState(facts.replay), 'accent');
   if (!isStale(view, facts)) return span('live', 'ok');
+  if (view.isEtcdAbsent) return span('waiting', 'dim');
   // No member has ever responded, so the length of the outage is unknown.
   if (view.members.length === 0) return span('no response', 'critical');
   const seconds = Math.max(0, (facts.now - (view.freshness.completeAt ?? view.at)) / 1000);

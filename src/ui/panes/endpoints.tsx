@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { memo, type ReactElement } from 'react';
 import { explainDenial, groupTlsErrors, listAuthErrors } from '../../model/sample/connection-errors.ts';
+import { explainFailedSetup, lacksCertificates } from '../../model/view/failed-discovery.ts';
 import { measureWidth } from '../../text/width.ts';
 import type { Host } from '../host.ts';
 import { fitTableShape } from '../members/columns.ts';
@@ -40,12 +41,17 @@ export function selectEndpoints(context: PaneContext, host: Pick<Host, 'endpoint
   // If another cause is known, the address and the certificates are right.
   const isExplained =
     view.kubernetes !== undefined ||
+    explainFailedSetup(view) !== undefined ||
     (view.causes.length > 0 &&
       view.causes.every(({ cause, confidence }) => cause !== 'no-answer' || confidence === 'high'));
   return {
     area: pickArea(context),
     tableColumns: buildTableColumns(context, fitTableShape(view, columns, state.columns, display)),
-    endpoints: [...urls].map((url) => ({ url, error: errors.get(url) })),
+    // The default endpoint is not expected to work in these cases.
+    endpoints: [...urls].map((url) => ({
+      url,
+      error: view.isEtcdAbsent || lacksCertificates(view) ? undefined : errors.get(url),
+    })),
     hint: isExplained
       ? undefined
       : `Retrying at every interval. ${authError ? explainDenial(authError).remedy : defaultHint}`,

@@ -83,6 +83,7 @@ const sample: EveryField<ClusterSample> = {
   hungFileSystems: [{ mountPoint: '/data', type: 'nfs4', path: '/data/member/wal', seconds: 12 }],
   kubernetes: { context: 'prod', problem: error },
   fallbackReason: 'run as root',
+  isEtcdAbsent: true,
   unasked: [{ id: 'a2', name: 'cp-2', learner: false }],
   members: [
     {

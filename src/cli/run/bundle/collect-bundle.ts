@@ -114,8 +114,8 @@ async function recordCluster(
 
 /** Discovery skips an etcd whose certificates are unusable, but its log can still be read. */
 async function addSkippedEtcd(connection: LocalConnection): Promise<LocalConnection> {
-  const { fallbackReason, searchLocal, endpoints, hostRoot, dialTimeoutMs: timeoutMs } = connection;
-  if (fallbackReason === undefined || searchLocal !== undefined) return connection;
+  const { discoveryWarning, searchLocal, endpoints, hostRoot, dialTimeoutMs: timeoutMs } = connection;
+  if (discoveryWarning === undefined || searchLocal !== undefined) return connection;
   const search = await findLocalEtcd({ endpoints, hostRoot, timeoutMs });
   return search.found.length === 1 ? { ...connection, searchLocal: async () => search } : connection;
 }

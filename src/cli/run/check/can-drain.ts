@@ -147,12 +147,12 @@ export function createDrainCheck(name: string, { wait, writeTest, output }: Drai
       !view.members.some(({ sample }) => sample.nodePending) &&
       assess(view).length === 0,
     async printAnswer(view: ClusterView, options: ReportOptions): Promise<ExitCode> {
-      if (view.members.length === 0) {
+      const drains = assess(view);
+      if (view.members.length === 0 || (drains.length === 0 && view.fallbackReason !== undefined)) {
         printEndOfWait(false);
         await print(output === 'json' ? formatCheckJson(view, options) : formatNoMember(view));
         return 3;
       }
-      const drains = assess(view);
       if (drains.length === 0)
         throw new UsageError(
           '--can-drain',

@@ -184,7 +184,7 @@ async function observeCluster(
   };
   try {
     const view = await sampleFeed(feed, options);
-    if (view !== undefined && view.members.length > 0) return { view };
+    if (view !== undefined && view.members.length > 0) return { view, problem: view.fallbackReason };
     return { problem: explainNoMember(view, connection.endpoints) };
   } catch (error) {
     // An unusable certificate does not prevent reading the host's files.

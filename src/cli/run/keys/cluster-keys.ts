@@ -20,7 +20,7 @@ export async function withClusterKeys<Result>(
   const options = { windowSeconds: 0, samples: 1, timeoutMs: 2 * (dialTimeoutMs + deadlineMs) };
   const feed = createStatusFeed(async () => connection);
   const view = await sampleFeed(feed, options);
-  if (view === undefined || view.members.length === 0) throw new Error(explainNoMember(view, endpoints));
+  if (view?.clusterId === undefined) throw new Error(explainNoMember(view, endpoints));
   using clients = toDisposable(createMemberClients(view, connection));
   return await use(await listClusterKeys({ view, client: clients.client, deadlineMs }, query, onProgress));
 }

@@ -79,10 +79,10 @@ export const runRescueNospace = (flags: RescueFlags): Promise<number> =>
   );
 
 /** Finds a member by name or id. Returns undefined if the cluster is unreachable, so that no names are known. */
-function resolveMember({ members }: ClusterView, name: string): MemberView | undefined {
+function resolveMember({ members, clusterId }: ClusterView, name: string): MemberView | undefined {
   const getNames = ({ label, id, sample }: MemberView) => ({ label, id, node: sample.node?.name });
   const [found, ...others] = selectMembersByName(members, name, getNames);
-  if (members.length === 0 || (found !== undefined && others.length === 0)) return found;
+  if (clusterId === undefined || (found !== undefined && others.length === 0)) return found;
   const problem = found === undefined ? `unknown member ${name}` : `${name} matches several members`;
   const choices = members.map(({ label, id }) => (found === undefined ? label : id));
   throw new UsageError(problem, `use one of ${choices.join(', ')}`);

@@ -6,6 +6,7 @@ import { sampleFeed } from '../../../loop/measure.ts';
 import { getApiEndpoint } from '../../../model/commands/endpoint.ts';
 import { toEtcdctlValues, toEtcdctlVariable } from '../../../model/commands/etcdctl.ts';
 import { listProxiedHosts, readShellProxy } from '../../../model/commands/proxy.ts';
+import { explainFailedSetup } from '../../../model/view/failed-discovery.ts';
 import { listVotersLeaderLast } from '../../../model/view/members.ts';
 import type { ClusterView } from '../../../model/view/view.ts';
 import { listEtcdctlPemWarnings } from '../../../system/pem/etcdctl-compatibility.ts';
@@ -72,7 +73,7 @@ export async function runEnvCommand(flags: EnvFlags): Promise<number> {
   const { endpoints, others = [], problem } = await pickEndpoints(connection);
   if (problem !== undefined && plan.origin !== undefined && plan.distribution === undefined) {
     // Exporting the default endpoint would disable discovery in later runs, even as root.
-    printError(`there is nothing to export, because no etcd was found: ${problem}`);
+    printError(`there is nothing to export: ${problem}`);
     return 3;
   }
   if (problem !== undefined)
@@ -117,7 +118,7 @@ async function pickEndpoints(connection: Connection): Promise<ExportedEndpoints>
   const others = [...endpoints, ...members.flatMap(({ sample }) => [sample.endpoint, ...sample.clientUrls])];
   if (allowed.length > 0) return { endpoints: [...new Set(allowed)], others };
   const isLearner = members.some(({ role }) => role === 'learner');
-  const [failure = 'timed out'] = listFailures(view);
+  const failure = explainFailedSetup(view) ?? listFailures(view)[0] ?? 'timed out';
   return { endpoints, problem: isLearner ? 'a learner does not list the members: pass a voter' : failure };
 }
 

@@ -136,13 +136,15 @@ export function createCaller(endpoint: string, context: ClientContext): Caller {
   /** When a fresh token was last rejected. A successful call resets this. */
   let rejectedAt: number | undefined;
 
-  /** Like `attempt`, and records whether the member accepts the token. */
+  /** Like `attempt`, and records whether the member accepts the connection and the token. */
   const trackAttempt = async <T>(isFreshToken: boolean, ...args: Parameters<typeof attempt<T>>): Promise<Timed<T>> => {
     try {
       const response = await attempt(...args);
       rejectedAt = undefined;
+      link.recordResult();
       return response;
     } catch (error) {
+      if (error instanceof EtcdError) link.recordResult(error);
       if (isFreshToken && needsNewToken(error) && error.errorCode !== 'password-withheld')
         rejectedAt = performance.now();
       throw error;

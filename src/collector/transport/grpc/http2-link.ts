@@ -7,6 +7,7 @@ import { dayMs } from '../../../util/time.ts';
 import type { TcpAddress } from '../../discovery/tcp-table.ts';
 import { EtcdError } from '../etcd-error.ts';
 import { openSocket } from '../open-socket.ts';
+import { createRejectionBackoff } from '../rejection-backoff.ts';
 import type { TlsStore } from '../tls-store.ts';
 
 /** A single connection. Requests fail once it is lost, because a new one can lead to another server. */
@@ -43,6 +44,8 @@ export function createHttp2Link(url: URL, tls: TlsStore, options: LinkOptions) {
   let connectedMono: number | undefined;
   let localServer: TcpAddress | undefined;
 
+  const backoff = createRejectionBackoff(tls, dialTimeoutMs);
+
   const dial = (onDial?: (isDialing: boolean) => void) =>
     openSocket(url, {
       tls: tls.current(),
@@ -71,6 +74,8 @@ export function createHttp2Link(url: URL, tls: TlsStore, options: LinkOptions) {
   const open = async (): Promise<OpenSession> => {
     const dropped = connecting.signal;
     hasReceivedData = false;
+    await backoff.admit(url, dropped);
+    dropped.throwIfAborted();
     const { socket, certificate: presented } = await dial((value) => {
       isDialing = value;
     });
@@ -143,6 +148,8 @@ export function createHttp2Link(url: URL, tls: TlsStore, options: LinkOptions) {
       });
       return awaitWithTimeout(pinged, timeoutMs).catch(() => false);
     },
+    /** Takes the result of each call, because TLS 1.3 rejects a client only after the handshake. */
+    recordResult: (error?: EtcdError) => backoff.record(url, error),
     /** Closes the connection; calls on it fail with `reason`. The next call opens a new one. */
     drop,
     /** Whether the latest connection attempt has not completed its TCP handshake. */

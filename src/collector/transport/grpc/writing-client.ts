@@ -2,7 +2,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { etcdErrors } from '../../../model/core/etcd-errors.ts';
 import type { KnownAlarm } from '../../../model/sample/alarms.ts';
 import { EtcdError } from '../etcd-error.ts';
-import { noopKeyPrefix } from '../key-write.ts';
 import type { GrpcCall } from './grpc-call.ts';
 import type { Http2Link } from './http2-link.ts';
 import { createMemberCaller, type MemberContext } from './member-caller.ts';
@@ -69,7 +68,7 @@ export function createWritingClient(endpoint: string, context: MemberContext) {
 }
 
 /** Longer than a jumbo frame, so the entry fails on a network that drops large packets. */
-const missingKey = new TextEncoder().encode(noopKeyPrefix + '-'.repeat(10_000));
+const missingKey = new TextEncoder().encode(`etcdoc/no-such-key/${'-'.repeat(10_000)}`);
 
 async function ignoreError(pattern: RegExp, call: Promise<unknown>): Promise<void> {
   try {

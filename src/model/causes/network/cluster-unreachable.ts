@@ -33,7 +33,7 @@ export const clusterUnreachable: CauseDefinition = {
   find: (context) => {
     const { members } = context.view;
     const started = members.filter(({ role }) => role !== 'unstarted');
-    if (started.some(({ access }) => access !== 'down')) return [];
+    if (context.view.isEtcdAbsent || started.some(({ access }) => access !== 'down')) return [];
     const failed = listPolledTargets(context.view).filter(isFailedTarget);
     const support = [
       ...getFindings(context, ['endpoint-down']),

@@ -80,10 +80,16 @@ export const describeRepeats = ({ count, text, finding: { firstAt, lastAt } }: R
 const isApiServer = (address: string | undefined, { controlPlane }: Facts): boolean =>
   controlPlane !== undefined && address !== undefined && isLoopback(address);
 
+/** Any program on the host can be the client, so the API server is suspected only if it can be in trouble. */
 const describeClient = (address: string, facts: Facts): string =>
-  isApiServer(address, facts)
+  isApiServer(address, facts) && !areApiServersAlive(facts)
     ? 'the client is on this host, so it is probably the API server'
     : `the last connection came from ${address}`;
+
+function areApiServersAlive({ controlPlane, totals }: Facts): boolean {
+  const servers = controlPlane?.components.filter(({ kind }) => kind === 'apiserver') ?? [];
+  return totals.putsPerSecond !== 0 && servers.length > 0 && servers.every(({ lives }) => lives);
+}
 
 /** Since when all members have been serving, in wall ms. An outage or alarm makes etcd log all kinds of errors. */
 function findCalmSince(moment: Moment, { members, alarms, quorum }: Facts): number {

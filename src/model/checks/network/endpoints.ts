@@ -6,6 +6,7 @@ import { hasResponded, isRefusal, isUnstarted } from '../../sample/access.ts';
 import { groupTlsErrors } from '../../sample/connection-errors.ts';
 import type { EndpointSample, ErrorKind, MemberSample } from '../../sample/sample.ts';
 import type { Facts } from '../../view/facts.ts';
+import { lacksCertificates, noEtcdText } from '../../view/failed-discovery.ts';
 import type { MemberView } from '../../view/view.ts';
 import type { Check, CheckFinding } from '../check.ts';
 import {
@@ -27,7 +28,9 @@ export const endpointDownCheck: Check = {
   diagnostic: 'health',
   states: ['unreachable'],
   inputs: 'the given or discovered endpoints, and all members',
-  evaluate: ({ members, endpoints, kubernetes }) => {
+  evaluate: (facts) => {
+    const { members, endpoints, kubernetes } = facts;
+    if (facts.isEtcdAbsent) return { severity: 'info', text: noEtcdText, remedy: '', source: 'discovery' };
     if (kubernetes?.problem !== undefined)
       return {
         severity: 'critical',
@@ -39,6 +42,13 @@ export const endpointDownCheck: Check = {
     if (members.length > 0) return reportAllUnreachable(members);
     // An endpoint that refuses the call is reachable. access-denied or no-leader reports it.
     if (endpoints.length === 0 || endpoints.some(({ error }) => isRefusal(error))) return [];
+    if (lacksCertificates(facts))
+      return {
+        severity: 'critical',
+        text: 'etcd requires TLS, and its certificates are unavailable',
+        remedy: '',
+        source: 'discovery',
+      };
     const errors = groupTlsErrors(endpoints).map((group) => {
       const urls = group.map(({ endpoint }) => endpoint);
       return `${joinFirstFew(urls, maxNamedEndpoints, ', ')}: ${group[0].error.text}`;
