@@ -12,7 +12,7 @@ import {
   translateCommanderError,
   unknownCommandError,
 } from './commands/usage-errors.ts';
-import { expandCommandAlias, expandFlagAliases } from './options/aliases.ts';
+import { asksForMemberList, expandCommandAlias, expandFlagAliases } from './options/aliases.ts';
 import { isSubcommandWord } from './options/etcdctl-hints.ts';
 import { addHelp, configureHelp, type HelpSections } from './options/help.ts';
 import { appendHelpPointer, formatHelpCommand, pointToHelp } from './options/help-pointer.ts';
@@ -33,14 +33,14 @@ export async function runCommandLine(argv: readonly string[]): Promise<void> {
   try {
     const args = chooseCommand(argv, process.stdout.isTTY === true);
     topic = args.slice(0, 1).filter((name) => Object.hasOwn(commands, name));
-    await runCommand(args);
+    await runCommand(args, args[0] === 'check' && asksForMemberList(argv));
   } catch (error) {
     // Commander also throws after it prints help or the version.
     if (!(error instanceof CommanderError)) throw appendHelpPointer(error, formatHelpCommand(...topic));
   }
 }
 
-async function runCommand([name = '', ...given]: readonly string[]): Promise<void> {
+async function runCommand([name = '', ...given]: readonly string[], listsMembers: boolean): Promise<void> {
   if (!signalHandlingCommands.has(name)) exitOnSignalIfPid1();
   const columns = (process.stdout.isTTY ? process.stdout.columns : Number(process.env.COLUMNS)) || 80;
   // These two write reports to files and logs, where the terminal width is irrelevant.
@@ -52,6 +52,7 @@ async function runCommand([name = '', ...given]: readonly string[]): Promise<voi
   }
   const program = createProgram(name, columns);
   const command = program.commands.find((candidate) => candidate.name() === name);
+  if (listsMembers) command?.setOptionValue('listsMembers', true);
   const options = command?.options ?? [];
   const args = closeSwitches(expandFlagAliases(given, options), options);
   if (command !== undefined && !hasHelpFlag(args)) rejectSubcommandWords(command, args);
@@ -77,7 +78,7 @@ const help: HelpSections = {
     ],
   ],
   notes: [
-    'Run etcdoc help COMMAND for its options, etcdoc help CHECK-ID for the runbook of a finding, etcdoc help connection for the connection options, and etcdoc help config for the config file.',
+    'Run etcdoc help COMMAND for its options, etcdoc help CHECK-ID for the runbook of a finding or an alert, etcdoc help connection for the connection options, and etcdoc help config for the config file.',
   ],
 };
 

@@ -4,7 +4,7 @@ import { shortenViewNames } from '../model/view/short-names.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import { cleanLines, type PrintableText, redactUrls } from '../text/clean.ts';
 import { type Brief, buildBrief } from './check/brief.ts';
-import { detailsHint, formatCheckDetails } from './check/details.ts';
+import { detailsHint, formatCheckDetails, formatClusterSection } from './check/details.ts';
 import type { ReportOptions, ViewFormatter } from './report-options.ts';
 import { wrapParagraph } from './text-layout.ts';
 
@@ -20,6 +20,10 @@ export const formatTerminalReport: ViewFormatter = (view, options) =>
 
 /** The brief report and its details, for a pipe and for `-v`. */
 export const formatCheckReport: ViewFormatter = (view, options) => formatWithEnding(view, options, formatCheckDetails);
+
+/** The brief report and the IDs and URLs of the members, for `member list`. */
+export const formatMemberListReport: ViewFormatter = (view, options) =>
+  formatWithEnding(view, options, formatClusterSection);
 
 function formatWithEnding(fullView: ClusterView, options: ReportOptions, formatEnding: EndingFormatter): PrintableText {
   const view = shortenViewNames(fullView);

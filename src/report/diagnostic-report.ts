@@ -7,22 +7,27 @@ import {
 } from '../model/core/diagnostic.ts';
 import { severityLabels } from '../model/core/severity.ts';
 import type { ExitCode } from '../model/summary/verdict.ts';
+import { shortenNamesInResult } from '../model/view/short-names.ts';
+import type { ClusterView } from '../model/view/view.ts';
 import { cleanLines, formatJson, type PrintableText } from '../text/clean.ts';
 import { formatIsoTime } from '../util/time.ts';
 import { formatAlignedTable, wrapParagraph, wrapStep } from './text-layout.ts';
 
-export function formatDiagnosticResult(result: DiagnosticResult): PrintableText {
-  const headline = wrapParagraph(result.summary, `${severityLabels[result.verdict]} ${result.id}: `);
-  const text = headline + formatDiagnosticDetails(result);
+export function formatDiagnosticResult(result: DiagnosticResult, view?: ClusterView): PrintableText {
+  const headline = wrapParagraph(
+    shortenNamesInResult(result.summary, view),
+    `${severityLabels[result.verdict]} ${result.id}: `,
+  );
+  const text = headline + formatDiagnosticDetails(result, view);
   if (result.document === undefined) return cleanLines(text);
   // Comment out the summary, so that the output is valid YAML even with several results.
   return cleanLines(`${text.replace(/^(?=.)/gm, '# ')}---\n${result.document}`);
 }
 
 /** Formats the table and the notes. */
-export function formatDiagnosticDetails(result: DiagnosticResult): string {
-  const { table } = result;
-  const notes = listDiagnosticNotes(result).map((note) => wrapStep(note, '- '));
+export function formatDiagnosticDetails(result: DiagnosticResult, view?: ClusterView): string {
+  const table = shortenNamesInResult(result.table, view);
+  const notes = shortenNamesInResult(listDiagnosticNotes(result), view).map((note) => wrapStep(note, '- '));
   return (table && table.rows.length > 0 ? formatAlignedTable(table) : '') + notes.join('');
 }
 

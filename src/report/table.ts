@@ -2,6 +2,7 @@ import { formatCauseNote } from '../model/causes/causes.ts';
 import { hasNoQuota, type Reading } from '../model/core/reading.ts';
 import { getSeverityMarker, severityLabels } from '../model/core/severity.ts';
 import { type MetricId, metricRegistry } from '../model/metrics/registry.ts';
+import { explainFailedSetup } from '../model/view/failed-discovery.ts';
 import { hasNoLeader, isQuorumUnobservable } from '../model/view/quorum.ts';
 import { formatHealth } from '../model/view/reboots.ts';
 import { shortenViewNames } from '../model/view/short-names.ts';
@@ -16,14 +17,18 @@ import type { ViewFormatter } from './report-options.ts';
 import { wrapFacts, wrapParagraph, wrapParagraphs } from './text-layout.ts';
 
 /** One block of plain text per sample, at most 80 columns wide and without escape sequences. */
-export const formatViewTable: ViewFormatter = (view) =>
-  cleanLines(
+export const formatViewTable: ViewFormatter = (fullView) => {
+  const view = shortenViewNames(fullView);
+  return cleanLines(
     `${formatClusterSummary(view)}${formatMemberTable(view)}${formatEndpointErrors(view)}${formatFindingLines(view)}\n`,
   );
+};
 
 /** Lists the configured endpoints that belong to no member, followed by the collector's notices. */
 export function formatEndpointErrors(view: ClusterView, prefix = '?    '): string {
-  const endpoints = view.endpoints.map(({ endpoint, error }) => `${endpoint}: ${error.text}`);
+  const endpoints = view.endpoints.map(
+    ({ endpoint, error }) => explainFailedSetup(view) ?? `${endpoint}: ${error.text}`,
+  );
   return wrapParagraphs([...endpoints, ...(view.notices ?? [])], prefix);
 }
 
@@ -131,17 +136,20 @@ function dropToFit(requested: readonly Column[]): readonly Column[] {
   return columns;
 }
 
-/** Lists each member's advertised URLs. Returns '' if the member list is unknown. */
+/** Lists each member's ID, full name and advertised URLs. Returns '' if the member list is unknown. */
 export function formatMemberUrls(view: ClusterView): string {
   const { members } = shortenViewNames(view);
   const labelWidth = Math.min(name.width, Math.max(0, ...members.map(({ label }) => measureWidth(clean(label)))));
   return members
-    .map(({ label, sample: { name: memberName, peerUrls, clientUrls } }) => {
+    .map(({ id, label, sample: { name: memberName, peerUrls, clientUrls } }) => {
       const fullName = label.startsWith(memberName) ? [] : [`name ${memberName}`];
-      const facts = [...fullName, ...peerUrls.map((url) => `peer ${url}`), ...clientUrls.map((url) => `client ${url}`)];
-      return peerUrls.length === 0
-        ? ''
-        : wrapParagraph(facts.join(', '), `  ${fitText(clean(label), labelWidth, 'left')}  `);
+      const facts = [
+        `id ${id}`,
+        ...fullName,
+        ...peerUrls.map((url) => `peer ${url}`),
+        ...clientUrls.map((url) => `client ${url}`),
+      ];
+      return peerUrls.length === 0 ? '' : wrapFacts(facts, `  ${fitText(clean(label), labelWidth, 'left')}  `);
     })
     .join('');
 }

@@ -1,4 +1,5 @@
 import runbooks from '../../daemon/http/runbooks.json' with { type: 'json' };
+import { toAlertName } from '../../daemon/outputs/alertmanager.ts';
 import type { Check } from '../../model/checks/check.ts';
 import { findCheck } from '../../model/checks/custom-thresholds.ts';
 import type { CheckId } from '../../model/core/check-id.ts';
@@ -17,14 +18,26 @@ const sections = new Map(
   ]),
 );
 
-export const checkHelpTopics: readonly string[] = ['runbooks', ...checkIds, ...sections.keys()];
+/** Each runbook ends with the names of its alerts, including those of other rule sets. */
+const sectionsByAlert = new Map(
+  [...sections.values()].flatMap((html) =>
+    (html.split('Alerts: ')[1]?.match(/\betcd\w+/gi) ?? []).map((name) => [name, html]),
+  ),
+);
 
-/** Returns undefined unless `id` names a check or a runbook. */
+export const checkHelpTopics: readonly string[] = [
+  'runbooks',
+  ...checkIds,
+  ...sections.keys(),
+  ...sectionsByAlert.keys(),
+];
+
+/** Returns undefined unless `id` names a check, an alert or a runbook. */
 export function formatCheckHelp(id: string): string | undefined {
   if (id === 'runbooks')
     return wrapFacts([...sections.keys()], 'Runbooks: ') + wrapParagraph('Run etcdoc help NAME to read one.');
-  const check = findCheck(id as CheckId);
-  const section = sections.get(check?.runbook ?? id);
+  const check = findCheck(checkIds.find((known) => toAlertName(known) === id) ?? (id as CheckId));
+  const section = sections.get(check?.runbook ?? id) ?? sectionsByAlert.get(id.replace(/^EtcdLimit.+/, 'EtcdLimit'));
   if (section === undefined) return undefined;
   // The config file defines the meaning of a user's threshold.
   const meaning = check && !isThresholdId(check.id) ? `${describeCheck(check)}\n` : '';

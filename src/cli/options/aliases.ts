@@ -4,7 +4,13 @@ import { parseSeconds } from './parsers.ts';
 
 // Hidden aliases for what users of etcdctl, or of a sibling command, type out of habit.
 
-const checkAliases = ['status', 'health', 'members', 'member list', 'endpoint status', 'endpoint health', 'alarm list'];
+/** etcdctl prints the member IDs for these. */
+const memberAliases = ['members', 'member list', 'endpoint status'];
+const checkAliases = ['status', 'health', 'endpoint health', 'alarm list', ...memberAliases];
+
+/** Whether the user typed an alias of `check` that also lists the members. */
+export const asksForMemberList = (argv: readonly string[]): boolean =>
+  !argv.includes('check') && memberAliases.some((alias) => alias.split(' ').every((word) => argv.includes(word)));
 
 /** Returns the arguments for `check` if the operands are exactly one of its aliases. `options` are those of `check`. */
 export function expandCommandAlias(args: readonly string[], options: readonly Option[]): string[] | undefined {

@@ -94,6 +94,7 @@ const commandRows: readonly (readonly [phrases: string, equivalent: Equivalent])
   ['describe', 'diagnose object KEY'],
   ['watch', ['entries --follow --prefix PREFIX', ' on the host of a member']],
   ['wal', 'entries'],
+  ['certs, certificates, diagnose certs, diagnose certificates', ['check -v', ' to list the expiry dates']],
   ['backup', ['snapshot save FILE', ', or etcdoc diagnose backup to verify the backups']],
   ['save, etcd-snapshot', 'snapshot save FILE'],
   ['verify, snapshot status, snapshot inspect, snapshot info, snapshot check, snapshot describe', 'inspect FILE'],

@@ -94,6 +94,9 @@ export function concludeAction(plan: ActionPlan, run: FinishedRun): ActionResult
   return { plan, status: status === 'skipped' ? 'done' : status, summary, next, outcomes, remaining };
 }
 
+/** The result of a single step is that of the action, except that defragmentations are only summed up. */
+export const hasStepLines = ({ steps }: ActionPlan): boolean => steps.length > 1 || steps[0]?.kind === 'defragment';
+
 /** Joins the summary and the user's next step into one line. */
 export const formatActionSummary = ({ summary, next }: Pick<ActionResult, 'summary' | 'next'>): string =>
   next === undefined ? summary : `${summary}; ${formatStep(next)}`;

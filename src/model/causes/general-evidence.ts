@@ -52,8 +52,8 @@ export function addGeneralEvidence(context: CauseContext, cause: PossibleCause):
     evidence: [describeSaturation(host), ...evidence],
     steps: [
       ...shortageSteps['busy-host'](host),
-      'If the problem persists with idle CPU time, continue:',
-      ...cause.steps,
+      // The other steps are for a guess that only applies if the problem persists with idle CPU time.
+      ...cause.steps.map(detail),
     ],
   };
 }

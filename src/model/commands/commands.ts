@@ -161,6 +161,13 @@ export function createCommands(
     return [etcdctl([contact], `compaction --physical ${revision}`, [longTimeoutFlag])];
   }
 
+  /** The data directory is the only place that etcd's container shares with the host, apart from the certificates. */
+  function buildManualSnapshot(member: CommandTarget): CommandStep {
+    if (!profile.needsLocalPod) return etcdctl([member], 'snapshot save backup.db');
+    const file = quoteShellArg(`${connection.dataDir ?? '/var/lib/etcd'}/new-snapshot.db`);
+    return etcdctl([member], `snapshot save ${file} && mv ${file} backup.db`);
+  }
+
   /** On a known distribution, etcdoc discovers the endpoints and files again, so only the user must be passed. */
   function etcdoc(args: string, remark?: string, via?: CommandTarget): CommandStep {
     const short = `etcdoc ${args}`;
@@ -229,7 +236,7 @@ export function createCommands(
     snapshot: (member) => ({
       ...etcdoc('snapshot backup.db', undefined, member),
       action: { id: 'snapshot' },
-      byHand: [profile.snapshot?.(member) ?? etcdctl([member], 'snapshot save backup.db')],
+      byHand: [profile.snapshot?.(member) ?? buildManualSnapshot(member)],
     }),
     deleteKeys: (prefix, batchKeys) => {
       const wrap = (command: string) => `ctl() { ${command}; }; ${buildDeleteLoop(prefix, batchKeys)}`;

@@ -1,4 +1,4 @@
-import { formatDuration, formatValue } from '../../util/format.ts';
+import { formatDuration } from '../../util/format.ts';
 import { capitalize } from '../../util/strings.ts';
 import { findCause, findCauseDefinition, formatCauseTitle } from '../causes/causes.ts';
 import { compareRanks, type Rank, rankCause } from '../causes/ranking.ts';
@@ -87,7 +87,7 @@ function explainsState(problem: Cause | Finding, state: ClusterStateId, view: Cl
 }
 
 function toProblem(finding: Finding, { members, alertDelays }: ClusterView): Problem {
-  const { check, severity, subject, subjectName, text, remedy, value, threshold, unit } = finding;
+  const { check, severity, subject, subjectName, text, remedy } = finding;
   const delay = alertDelays?.[check];
   const traits = findCheck(check);
   const names = members.map(({ label }) => label);
@@ -109,9 +109,6 @@ function toProblem(finding: Finding, { members, alertDelays }: ClusterView): Pro
     short: formatShortTitle(finding, traits?.title ?? check),
     effect: traits?.effect,
     why: [
-      ...(value === undefined || threshold === undefined || unit === undefined
-        ? []
-        : [`measured ${formatValue(value, unit)}, threshold ${formatValue(threshold, unit)}`]),
       ...(finding.evidence ?? []),
       ...(finding.unexplained?.evidence ?? []),
       ...(delay ? [describeAlertDelay(delay)] : []),

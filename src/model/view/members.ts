@@ -1,5 +1,6 @@
 import { guessNodeNames } from '../sample/kubernetes-sample.ts';
 import { explainFailedSetup } from './failed-discovery.ts';
+import { shortenNames } from './short-names.ts';
 import type { ClusterView, MemberView } from './view.ts';
 
 const collator = new Intl.Collator('en', { numeric: true });
@@ -23,7 +24,7 @@ export function listVotersLeaderLast(members: readonly MemberView[]): MemberView
   return voters.toSorted((a, b) => Number(a.role === 'leader') - Number(b.role === 'leader'));
 }
 
-/** Matches by name or id, then by node name, then by an id prefix of at least four digits. */
+/** Matches by name or id, then by node name, then by the short name that text shows, then by an id prefix of at least four digits. */
 export function selectMembersByName<Member>(
   members: readonly Member[],
   name: string,
@@ -35,7 +36,10 @@ export function selectMembersByName<Member>(
   const onNode = members.filter(
     (member) => (identify(member).node ?? guessNodeNames(identify(member).label).at(-1)) === name,
   );
-  if (onNode.length > 0 || name.length < 4) return onNode;
+  if (onNode.length > 0) return onNode;
+  const shortNames = shortenNames(members.map((member) => identify(member).label));
+  const shown = members.filter((member) => shortNames.get(identify(member).label) === name);
+  if (shown.length > 0 || name.length < 4) return shown;
   return members.filter((member) => identify(member).id.startsWith(id));
 }
 

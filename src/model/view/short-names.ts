@@ -118,15 +118,33 @@ export function shortenNamesInText(text: string, view: Pick<ClusterView, 'member
   return createRenamer(view)?.(text) ?? text;
 }
 
+/** Commands, documents and the word that confirms an action need the full names. */
+const verbatimKeys: ReadonlySet<string> = new Set(['command', 'short', 'document', 'data', 'confirm']);
+
+/** Shortens the member names in all prose of a result that is about to be printed as text. */
+export function shortenNamesInResult<T>(result: T, view: Pick<ClusterView, 'members'> | undefined): T {
+  const rename = view && createRenamer(view);
+  if (rename === undefined) return result;
+  const visit = (value: unknown): unknown => {
+    if (typeof value === 'string') return rename(value);
+    if (Array.isArray(value)) return value.map(visit);
+    if (typeof value !== 'object' || value === null || Object.getPrototypeOf(value) !== Object.prototype) return value;
+    return Object.fromEntries(
+      Object.entries(value).map(([key, item]) => [key, verbatimKeys.has(key) ? item : visit(item)]),
+    );
+  };
+  return visit(result) as T;
+}
+
 type Renamer = (text: string) => string;
 
-/** Returns undefined if all names are already short. A name inside an address or a longer word is not replaced. */
+/** Returns undefined if all names are already short. A name inside an address, a setting or a longer word is not replaced. */
 function createRenamer({ members }: Pick<ClusterView, 'members'>): Renamer | undefined {
   const names = shortenNames(members.flatMap(({ sample: { name } }) => (name === '' ? [] : [name])));
   const long = [...names.keys()].filter((name) => names.get(name) !== name).toSorted((a, b) => b.length - a.length);
   if (long.length === 0) return undefined;
   const alternatives = long.map((name) => name.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')).join('|');
-  const pattern = new RegExp(`(?<![\\w./@-])(?:${alternatives})(?![\\w-]|[.:]\\w)`, 'g');
+  const pattern = new RegExp(`(?<![\\w./@=-])(?:${alternatives})(?![\\w=-]|[.:]\\w)`, 'g');
   return (text) => text.replace(pattern, (name) => names.get(name) ?? name);
 }
 
@@ -139,7 +157,12 @@ function renameMembers(view: ClusterView, rename: Renamer): ClusterView {
     shorter: item.shorter?.map(rename),
   });
   // A cause refers to the findings that it explains by identity.
-  const findings = new Map<Finding, Finding>(view.findings.map((finding) => [finding, mapMessage(finding)]));
+  const findings = new Map<Finding, Finding>(
+    view.findings.map((finding) => [
+      finding,
+      { ...mapMessage(finding), remedy: mapStep(finding.remedy, rename), evidence: finding.evidence?.map(rename) },
+    ]),
+  );
   const mapCause = (item: Cause): Cause => ({
     ...item,
     subjectName: rename(item.subjectName),

@@ -1,5 +1,6 @@
 import { findDecidingCriterion } from '../../model/causes/ranking.ts';
 import { isPresent } from '../../model/core/step.ts';
+import { findPeerCertificate } from '../../model/sample/certificate-faults.ts';
 import { type Problem, rankProblems } from '../../model/summary/problems.ts';
 import { findClusterState } from '../../model/summary/states.ts';
 import { assessCluster } from '../../model/summary/verdict.ts';
@@ -8,12 +9,13 @@ import { describeWriteTarget, type WritesView } from '../../model/view/writes-vi
 import { clean } from '../../text/clean.ts';
 import { stripUrlScheme } from '../../util/address.ts';
 import { formatBytes, formatPerSecond, formatRatio } from '../../util/format.ts';
+import { formatDay } from '../../util/time.ts';
 import { formatCheckList, listCheckResults } from '../check-results.ts';
 import { formatControlPlane } from '../control-plane-report.ts';
 import { explainMissingData } from '../missing-data.ts';
 import { adjustExitCode, formatReportOrigin, type ReportOptions } from '../report-options.ts';
 import { formatEndpointErrors, formatMemberTable, formatMemberUrls, statusColumns } from '../table.ts';
-import { wrapFacts, wrapParagraph, wrapParagraphs } from '../text-layout.ts';
+import { wrapFacts, wrapLabeled, wrapParagraph, wrapParagraphs } from '../text-layout.ts';
 import type { Brief } from './brief.ts';
 import { formatProblemDetails } from './problem-details.ts';
 
@@ -36,7 +38,8 @@ export function formatCheckDetails(view: ClusterView, brief: Brief, options: Rep
     first,
     formatSection('RANKING', verbose ? wrapParagraphs(explainRanking(view), bullet) : ''),
     formatSection('WRITERS', formatTopWriters(view.writes)),
-    formatSection('CLUSTER', formatRaftState(view) + formatMemberUrls(view)),
+    formatClusterSection(view),
+    formatSection('CERTIFICATES', verbose ? formatCertificates(view) : ''),
     formatSection('CONTROL PLANE', verbose ? formatControlPlane(view) : ''),
     formatSection('NOT MEASURED', formatUnreportedEndpoints(view, brief.text + first) + wrapParagraphs(gaps, bullet)),
     formatSection('ADVISORIES', advisories),
@@ -44,6 +47,9 @@ export function formatCheckDetails(view: ClusterView, brief: Brief, options: Rep
     from ? `\n${formatExitCode(view, options)}${formatReportOrigin(from, view)}` : '',
   ].join('');
 }
+
+export const formatClusterSection = (view: ClusterView): string =>
+  formatSection('CLUSTER', formatRaftState(view) + formatMemberUrls(view));
 
 const bullet = '  - ';
 
@@ -79,11 +85,35 @@ function formatRaftState({ clusterId, quorum, term, revision, freshness }: Clust
   return wrapFacts(freshness.state === 'stale' ? [...facts, 'data stale'] : facts, '  ');
 }
 
+/** Groups the certificates by expiry date, the earliest first. */
+function formatCertificates({ members, certificates = [], at }: ClusterView): string {
+  const served = members.flatMap(({ label, sample }) => [
+    { what: `${label} serving certificate`, notAfter: sample.servingCertNotAfter },
+    { what: `${label} peer certificate`, notAfter: findPeerCertificate(sample)?.notAfter },
+  ]);
+  const known = [...served, ...certificates].flatMap(({ what, notAfter }) =>
+    notAfter === undefined ? [] : { what, notAfter },
+  );
+  const byDate = Map.groupBy(
+    known.toSorted((a, b) => a.notAfter - b.notAfter),
+    ({ notAfter }) => `  ${notAfter > at ? 'expires' : 'expired'} ${formatDay(notAfter)}  `,
+  );
+  return [...byDate]
+    .map(([date, group]) =>
+      wrapLabeled(
+        group.map(({ what }) => what),
+        date,
+      ),
+    )
+    .join('');
+}
+
 /** Omits the endpoints whose address and error `printed` already contains. */
 function formatUnreportedEndpoints(view: ClusterView, printed: string): string {
   const text = printed.replace(/\s+/g, ' ');
   const endpoints = view.endpoints.filter(
-    ({ endpoint, error }) => !(text.includes(stripUrlScheme(endpoint)) && text.includes(error.text)),
+    ({ endpoint, error }) =>
+      view.fallbackReason === undefined && !(text.includes(stripUrlScheme(endpoint)) && text.includes(error.text)),
   );
   return formatEndpointErrors({ ...view, endpoints }, bullet);
 }

@@ -79,7 +79,7 @@ export function fitTableShape(
   const name = Math.min(maxLabelWidth, Math.max(10, columns >> 3));
   const hasStep = findActiveMaintenance(view) !== undefined;
   const sized = listAllColumns(view).flatMap((column) =>
-    toggles[column.key] === false ? [] : resize(column, columns),
+    (toggles[column.key] ?? isRelevant(column, view)) ? resize(column, columns) : [],
   );
   const visible = new Set<object>(sized.filter(hasSparkline));
   const sparks = visible.size;
@@ -109,6 +109,10 @@ export function fitTableShape(
     columns: sized.filter((column) => visible.has(column)),
   };
 }
+
+/** Beside the quota, "IN USE 100%" reads as a full database. The share matters only when it is low. */
+const isRelevant = ({ key }: MemberColumn, { findings }: ClusterView): boolean =>
+  key !== 'dbInUseRatio' || findings.some(({ check }) => check === 'fragmentation');
 
 function resize(column: MemberColumn, columns: number): MemberColumn {
   if (column.key === 'quotaUsedRatio')

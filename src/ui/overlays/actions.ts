@@ -1,8 +1,9 @@
 import { screenActions } from '../../model/actions/actions.ts';
-import type { StepOutcome } from '../../model/actions/outcome.ts';
+import { hasStepLines, type StepOutcome } from '../../model/actions/outcome.ts';
 import { type ActionPlan, isPlan, type NoPlan } from '../../model/actions/plan.ts';
 import { describePlanStep } from '../../model/actions/steps.ts';
 import type { ConsentPrompt } from '../../model/core/consent.ts';
+import { shortenNamesInResult } from '../../model/view/short-names.ts';
 import { fitText } from '../../text/width.ts';
 import type { Line, Tone } from '../pane.ts';
 import { drawText, row, sanitize, span } from '../widgets/row.ts';
@@ -26,13 +27,14 @@ export function drawActionRun(props: OverlayProps): Line[] {
   const { columns, state } = props;
   const { actionRun } = state;
   if (actionRun === undefined) return drawPage('Action', [], 0, props);
-  const { id, planned, question, typed, outcomes, progress, result, running } = actionRun;
+  const { id, planned, question, outcomes, progress, result, running } = shortenNamesInResult(actionRun, props.view);
   const lines: Line[] = [];
   if (planned === undefined) lines.push(row(columns, [span('checking the cluster ...', 'dim')]));
   else if (!isPlan(planned)) lines.push(...drawNoPlan(planned, props));
   else if (outcomes.length === 0 && result === undefined) lines.push(...drawPlan(planned, props));
-  if (question !== undefined) lines.push(row(columns, []), ...drawConfirmation(question, typed, props));
-  lines.push(...outcomes.flatMap((outcome) => drawOutcome(outcome, props)));
+  if (question !== undefined) lines.push(row(columns, []), ...drawConfirmation(question, actionRun.typed, props));
+  const listed = result === undefined || hasStepLines(result.plan) ? outcomes : [];
+  lines.push(...listed.flatMap((outcome) => drawOutcome(outcome, props)));
   if (progress !== undefined && running && question === undefined)
     lines.push(...drawItem('', progress, props, 'accent'));
   if (result !== undefined)

@@ -1,6 +1,6 @@
 import { type DiagnosticEvent, type DiagnosticResult, listDiagnosticNotes } from '../../model/core/diagnostic.ts';
 import { severityLabels } from '../../model/core/severity.ts';
-import { shortenNamesInText } from '../../model/view/short-names.ts';
+import { shortenNamesInResult, shortenNamesInText } from '../../model/view/short-names.ts';
 import { fitText, measureWidth } from '../../text/width.ts';
 import { clamp } from '../../util/math.ts';
 import { diagnosticLetters } from '../keys/keymap.ts';
@@ -100,7 +100,9 @@ function drawResult(result: DiagnosticResult, { columns, display, view }: Overla
     ...drawText(format(result.summary), columns, 'plain', [span(label, tone), span('  ')]),
     row(columns, []),
     ...(result.table ? drawTable(result.table, columns, format) : []),
-    ...listDiagnosticNotes(result).flatMap((note) => drawSteps([note], '- ', { columns, display })),
+    ...shortenNamesInResult(listDiagnosticNotes(result), view).flatMap((note) =>
+      drawSteps([note], '- ', { columns, display }),
+    ),
   ];
 }
 

@@ -143,7 +143,7 @@ async function runDiagnostics(
   const files = [
     {
       name: bundleFiles.diagnosticsText,
-      text: results.map(formatDiagnosticResult).join('\n'),
+      text: results.map((result) => formatDiagnosticResult(result, input.view)).join('\n'),
       about: `diagnostics: ${about}`,
     },
     { name: bundleFiles.diagnosticsJson, text: json, about: 'diagnostics as JSON' },

@@ -12,6 +12,7 @@ import { isRecentlyStarted, reportsUptime } from '../../../model/maintenance/vot
 import type { ExitCode } from '../../../model/summary/verdict.ts';
 import { isUnavailable } from '../../../model/view/member-state.ts';
 import { isVoter } from '../../../model/view/quorum.ts';
+import { shortenNamesInResult } from '../../../model/view/short-names.ts';
 import type { ClusterView } from '../../../model/view/view.ts';
 import {
   formatDrainAnswers,
@@ -107,7 +108,7 @@ export function createDrainCheck(name: string, { wait, writeTest, output }: Drai
     if (probe !== undefined) return probeCount === 1 || performance.now() < waitEndsAt;
     if (performance.now() >= waitEndsAt) return false;
     const blocked = sortWorstFirst(drains).filter((drain) => getDrainExitCode([drain], isAll) !== 0);
-    const drain = blocked.find(({ answer }) => answer !== 'unknown') ?? blocked[0];
+    const drain = shortenNamesInResult(blocked.find(({ answer }) => answer !== 'unknown') ?? blocked[0], view);
     // The text of an unknown has no countdown, so it changes only if the reason does.
     const detail = drain?.answer === 'unknown' ? drain.brief : drain?.blockers[0]?.id;
     const reason = `${drain?.answer} ${detail}`;
@@ -161,7 +162,11 @@ export function createDrainCheck(name: string, { wait, writeTest, output }: Drai
       printEndOfWait(getDrainExitCode(drains, isAll) === 0);
       const exitCode = adjustExitCode(getDrainExitCode(drains, isAll), options);
       const report = { ...buildCheckReport(view, options), exitCode, maintenance: drains.map(toDrainJson) };
-      await print(redactUrls(output === 'json' ? formatJson(report, 2) : formatDrainAnswers(drains, isAll)));
+      await print(
+        redactUrls(
+          output === 'json' ? formatJson(report, 2) : formatDrainAnswers(shortenNamesInResult(drains, view), isAll),
+        ),
+      );
       return exitCode;
     },
   };

@@ -17,7 +17,12 @@ import {
 } from '../../../model/summary/verdict.ts';
 import { blankView, type ClusterView, type MemberView } from '../../../model/view/view.ts';
 import { formatCheckJson } from '../../../report/check-json.ts';
-import { formatBriefReport, formatCheckReport, formatTerminalReport } from '../../../report/check-text.ts';
+import {
+  formatBriefReport,
+  formatCheckReport,
+  formatMemberListReport,
+  formatTerminalReport,
+} from '../../../report/check-text.ts';
 import { colorizeReport } from '../../../report/colorize.ts';
 import { formatNoSample, formatNoSampleJson } from '../../../report/no-sample.ts';
 import {
@@ -42,6 +47,8 @@ export type CheckFlags = ConnectionFlags &
   DrainFlags &
   UpgradeFlags & {
     readonly window: number;
+    /** Set by an alias such as `member list`. It is not a flag. */
+    readonly listsMembers?: boolean | undefined;
     readonly quick?: boolean | undefined;
     readonly failOn: FailOn;
     readonly once?: boolean | undefined;
@@ -240,8 +247,9 @@ function describeOrigin(
 }
 
 /** A terminal gets no details by default, except for the findings of another rule set. */
-function pickFormatter({ output, brief, verbose, rules }: CheckFlags): ViewFormatter {
+function pickFormatter({ output, brief, verbose, rules, listsMembers }: CheckFlags): ViewFormatter {
   if (output === 'json') return formatCheckJson;
+  if (listsMembers && !verbose) return formatMemberListReport;
   if (process.stdout.isTTY !== true) return brief ? formatBriefReport : formatCheckReport;
   return brief || (!verbose && rules === 'etcdoc') ? formatTerminalReport : formatCheckReport;
 }

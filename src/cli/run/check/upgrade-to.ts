@@ -5,6 +5,7 @@ import { collectUpgradeEvidence } from '../../../inspect/upgrade/collect-evidenc
 import type { DiagnosticResult } from '../../../model/core/diagnostic.ts';
 import { assessUpgrade, resolveUpgradeTarget } from '../../../model/maintenance/upgrade/gate.ts';
 import type { ExitCode } from '../../../model/summary/verdict.ts';
+import { shortenNamesInResult } from '../../../model/view/short-names.ts';
 import type { ClusterView } from '../../../model/view/view.ts';
 import { buildCheckReport } from '../../../report/check-json.ts';
 import { adjustExitCode, type ReportOptions } from '../../../report/report-options.ts';
@@ -54,7 +55,7 @@ export async function createUpgradeReporter(
     const report =
       output === 'json'
         ? formatJson({ ...buildCheckReport(view, options), exitCode, upgrade: toUpgradeJson(assessment, backup) }, 2)
-        : formatUpgradeAnswer(assessment, backup);
+        : formatUpgradeAnswer(shortenNamesInResult(assessment, view), backup);
     await print(redactUrls(report));
     return exitCode;
   };

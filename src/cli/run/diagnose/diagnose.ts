@@ -99,7 +99,7 @@ export async function runDiagnoseCommand(
       const isUnreachable = problem !== undefined && diagnostic.needs === 'members';
       prepared.push([diagnostic, isUnreachable ? problem : await tryPrepare(diagnostic, input, prompt, cancelled)]);
     }
-    return runAll(prepared, flags, cancelled);
+    return runAll(prepared, view, flags, cancelled);
   });
 }
 
@@ -118,13 +118,18 @@ export async function runForResult<Data>(
 
 type PreparedRun = readonly [diagnostic: Diagnostic, runOrReason: DiagnosticRun | string];
 
-async function runAll(prepared: readonly PreparedRun[], flags: DiagnoseFlags, cancelled: AbortSignal): Promise<number> {
+async function runAll(
+  prepared: readonly PreparedRun[],
+  view: ClusterView | undefined,
+  flags: DiagnoseFlags,
+  cancelled: AbortSignal,
+): Promise<number> {
   const progress = openProgress();
   const results: DiagnosticResult[] = [];
   for (const [diagnostic, run] of prepared) {
     const result = await runForResult(diagnostic, run, cancelled, progress.show).finally(progress.clear);
     if (flags.output === 'text')
-      await print(cleanLines(`${results.length > 0 ? '\n' : ''}${formatDiagnosticResult(result)}`));
+      await print(cleanLines(`${results.length > 0 ? '\n' : ''}${formatDiagnosticResult(result, view)}`));
     results.push(result);
     cancelled.throwIfAborted();
   }

@@ -2,9 +2,16 @@ import type { ActionOptions } from '../../../actions/action-context.ts';
 import { checkMemberHealth } from '../../../actions/member-queries.ts';
 import { type MakePlan, prepareAction } from '../../../actions/run-action.ts';
 import type { Connection } from '../../../collector/transport/connection.ts';
-import type { ActionEvent, ActionResult, MemberStates } from '../../../model/actions/outcome.ts';
+import {
+  type ActionEvent,
+  type ActionResult,
+  hasStepLines,
+  type MemberStates,
+} from '../../../model/actions/outcome.ts';
 import type { ActionPlan, NoPlan } from '../../../model/actions/plan.ts';
 import type { ActionId } from '../../../model/core/option-values.ts';
+import { shortenNamesInResult } from '../../../model/view/short-names.ts';
+import type { ClusterView } from '../../../model/view/view.ts';
 import {
   type ActionStatus,
   formatActionJson,
@@ -57,7 +64,7 @@ export function runActionCommand(flags: ActionFlags, command: ActionCommand): Pr
     const { status, planned, result } = await planAndRun({ flags, command, output, members, cancelled });
     const note = result && command.getNote?.(result);
     if (note !== undefined) await output.writeText(formatRunLine('note', note, output.getTimestamp()));
-    if (result) await output.writeText(formatActionResult(result));
+    if (result) await output.writeText(formatActionResult(output.shorten(result)));
     const exitCode = status === 'cancelled' ? (getSignalCode() ?? exitCodes[status]) : exitCodes[status];
     const { action } = command;
     if (flags.output === 'json')
@@ -91,14 +98,18 @@ async function planAndRun(context: RunContext): Promise<RunOutcome> {
     throw error;
   };
   output.progress.show('checking the cluster');
-  const preparing = prepareAction(command.makePlan, command.connection, cancelled, command.options);
+  const makePlan: MakePlan = (view, disk) => {
+    output.setMembers(view);
+    return command.makePlan(view, disk);
+  };
+  const preparing = prepareAction(makePlan, command.connection, cancelled, command.options);
   const prepared = await preparing.finally(output.progress.clear).catch(failBeforeRun);
   if (!('plan' in prepared)) {
-    await output.writeText(formatNoPlan(command.action, prepared));
+    await output.writeText(formatNoPlan(command.action, output.shorten(prepared)));
     return { status: prepared.kind, planned: prepared };
   }
   const { plan } = prepared;
-  await output.writeText(formatPlan(plan));
+  await output.writeText(formatPlan(output.shorten(plan)));
   if (isDryRun(flags)) {
     await reportMembers('before', context);
     await output.writeText(cleanLines('Nothing was changed (--dry-run).\n'));
@@ -117,7 +128,7 @@ async function planAndRun(context: RunContext): Promise<RunOutcome> {
     return { status: 'declined', planned: plan };
   }
   await reportMembers('before', context);
-  const result = await printEvents(run(cancelled), context).finally(output.progress.clear);
+  const result = await printEvents(run(cancelled), plan, context).finally(output.progress.clear);
   await reportMembers('after', context);
   return { status: result.status, planned: plan, result };
 }
@@ -128,17 +139,22 @@ function describeUnattendedRun({ action, steps }: ActionPlan): string {
   return `${text}, and compacts all history first (--compaction=false keeps it)`;
 }
 
-async function printEvents(events: AsyncIterable<ActionEvent>, { output }: RunContext): Promise<ActionResult> {
+async function printEvents(
+  events: AsyncIterable<ActionEvent>,
+  plan: ActionPlan,
+  { output }: RunContext,
+): Promise<ActionResult> {
   let result: ActionResult | undefined;
   let lastWait: string | undefined;
   for await (const event of events) {
-    if (event.kind === 'progress') output.progress.show(event.text);
+    if (event.kind === 'progress') output.progress.show(output.shorten(event.text));
     else output.progress.clear();
     const waitsFor = event.kind === 'progress' ? event.blockedBy : undefined;
     if (waitsFor !== undefined && waitsFor !== lastWait && !output.isTerminal)
-      await output.writeText(formatWaitingLine(waitsFor, Date.now()));
+      await output.writeText(formatWaitingLine(output.shorten(waitsFor), Date.now()));
     lastWait = waitsFor ?? lastWait;
-    if (event.kind === 'step') await output.writeText(formatStepOutcome(event.outcome, output.getTimestamp()));
+    if (event.kind === 'step' && hasStepLines(plan))
+      await output.writeText(formatStepOutcome(output.shorten(event.outcome), output.getTimestamp()));
     if (event.kind === 'result') result = event.result;
   }
   if (result === undefined) throw new Error('the run returned no result');
@@ -150,14 +166,19 @@ async function reportMembers(when: keyof MemberStates, { command, output, member
   output.progress.show('checking the members');
   members[when] = await checkMemberHealth(command.connection, cancelled).finally(output.progress.clear);
   for (const state of members[when] ?? [])
-    await output.writeText(formatRunLine(when, formatMemberHealth(state), output.getTimestamp()));
+    await output.writeText(formatRunLine(when, output.shorten(formatMemberHealth(state)), output.getTimestamp()));
 }
 
 function createOutput(flags: ActionFlags, { isStdoutData }: ActionCommand) {
   const isTerminal = (isStdoutData ? process.stderr : process.stdout).isTTY;
   const write = async (text: PrintableText) => (isStdoutData ? process.stderr.write(text) : print(text));
+  let known: ClusterView | undefined;
   return {
     isTerminal,
+    setMembers(view: ClusterView): void {
+      known = view;
+    },
+    shorten: <T>(result: T): T => shortenNamesInResult(result, known),
     progress: openProgress(),
     write,
     /** Does nothing with `-o json`. */

@@ -32,13 +32,14 @@ export const quorumLostCheck: Check = {
     const couldRun = samples.filter((sample) => sample.statusError?.kind === 'timeout' || isLostByPeers(sample)).length;
     const which = samples.some(isLostByPeers) ? 'other members' : 'members that time out';
     const caveat = couldRun >= needed ? `; the ${which} could still form a quorum that etcdoc cannot reach` : '';
+    const responding = countResponding(facts);
     const reason =
-      countResponding(facts) === voters
-        ? 'all voters respond but elect no leader'
-        : `${countResponding(facts)} of ${voters} voters respond, ${needed} needed`;
+      responding < needed
+        ? `only ${responding} of ${voters} voters ${plural(responding, 'responds', 'respond')}, and ${needed} are needed`
+        : `${responding === voters ? 'all' : `${responding} of ${voters}`} voters respond but elect no leader`;
     return {
       severity: 'critical',
-      value: countResponding(facts),
+      value: responding,
       threshold: needed,
       unit: 'count',
       text: `quorum lost: ${reason}${caveat}`,
