@@ -153,9 +153,12 @@ const otherClientErrorPattern: LogPattern = {
   advice: '',
 };
 
-/** Healthy clusters log these too, or they are errors of the API server's port. */
-const harmless = joinRegexes(
-  /context canceled|operation was canceled|use of closed network connection/,
+/** The client hung up, or the kubelet could not register etcd's pod with the API server. */
+const harmless = /context canceled|operation was canceled|use of closed network connection|mirror pod/i;
+
+/** Healthy clusters log these too, or they are errors of the API server's port. Whoever quotes one was affected. */
+const harmlessInLog = joinRegexes(
+  harmless,
   etcdErrors.compacted,
   etcdErrors.learnerNotReady,
   /(?:127\.0\.0\.1|\[::1\]):(?:644[34]|9345)\b(?!.*etcdserver: )/,
@@ -167,6 +170,6 @@ export function matchClientPattern(text: string, { level, program, quotedIn }: L
   const runsEtcd = findClientProgram(program)?.managesEtcd === true;
   const known = serverMessage.test(text) ? findIn(logPatterns) : findIn(clientPatterns);
   if (level === 'fatal') return known ?? (runsEtcd ? findIn(logPatterns) : undefined) ?? clientExitPattern;
-  if (quotedIn === undefined && harmless.test(text) && !decisiveMessage.test(text)) return undefined;
+  if ((quotedIn === undefined ? harmlessInLog : harmless).test(text) && !decisiveMessage.test(text)) return undefined;
   return known ?? (level !== 'info' || reportsFailure(text) ? otherClientErrorPattern : undefined);
 }
