@@ -54,6 +54,7 @@ const etcdPhrase = joinRegexes(
   // etcdctl, etcd's client library, the API server, and K3s and RKE2 use these words for it.
   /rafthttp: |failed to commit proposal|member [\da-f]{12,16} is unhealthy/,
   /retrying of unary invoker|error creating storage factory|test data store connection|tombstone file has been detected/,
+  /at RaftAppliedIndex=/,
   // An excerpt of the API server's log can start after the address in a connection error.
   /Err(?<=^\}\. Err): connection error: /,
   etcdMessage,

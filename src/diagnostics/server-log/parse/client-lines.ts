@@ -18,7 +18,7 @@ import { findTimestamp } from './timestamp.ts';
 
 /** The starts and exits of a known program count too, although they do not name etcd. */
 const lifecycle =
-  /\b(?:up and running|READY|Serving|Starting|fatal|FATA|F\d{4}|Error: |leader ?election|command failed|self because)/;
+  /\b(?:up and running|READY|Serving|Starting|fatal|FATA|F\d{4}|Error: |leader ?election|command failed|self because|[Ll]earner)/;
 
 /** These log command lines, which can contain any word. */
 const ignoredPrograms = new Set<string | undefined>(['sudo', 'CRON']);
@@ -81,6 +81,8 @@ function nameAuthor({ name, managesEtcd }: ClientProgram, text: string, { level 
 function isLifecycleLine({ level, message }: LogLine, program: ClientProgram | undefined): boolean {
   if (program === undefined) return false;
   if (level === 'fatal') return program.managesEtcd ?? /deadline exceeded|election lost/.test(message);
+  // The only raft group of a program that manages etcd is etcd's. A pod in a klog line can have any name.
+  if (program.managesEtcd && /(?:^| )learner /i.test(message)) return true;
   return clientReady.test(message) || rancherStart.test(message) || /self because .{0,40}DCS/.test(message);
 }
 

@@ -37,7 +37,7 @@ export const clientPrograms: readonly ClientProgram[] = [
   {
     name: 'K3s or RKE2',
     signature:
-      /Managed etcd cluster|data store connection|test etcd connection|starting kubernetes: |learner management|temporary etcd|-k3s\d\/retry|etcd (?:cluster )?join failed/i,
+      /Managed etcd cluster|data store connection|test etcd connection|starting kubernetes: |learner management|at RaftAppliedIndex=|temporary etcd|-k3s\d\/retry|etcd (?:cluster )?join failed/i,
     etcdLog: `in journalctl -u k3s on K3s, and ${podLog} on RKE2`,
     managesEtcd: true,
   },
@@ -99,9 +99,9 @@ export const isKnownClient = (name: string | undefined): boolean => byName.has(n
 /** A program logs this once its start has succeeded. */
 export const clientReady = /(?:k3s|rke2) is up and running|MICROSHIFT READY|Serving securely on \S{0,45}443/;
 
-/** A client logs this once it has connected, so its earlier errors were part of a normal start. */
+/** A client logs this once it has connected, so its earlier errors were part of a normal start or join. */
 export const clientConnected = new RegExp(
-  `data store connection OK|ETCD server is now running|Connection to etcd is ready|${clientReady.source}`,
+  `data store connection OK|ETCD server is now running|Connection to etcd is ready|Promoted learner |${clientReady.source}`,
 );
 
 /** K3s and RKE2 log their release at each start. An agent runs no etcd. */
