@@ -51,8 +51,19 @@ export function createKindResolver(): KindResolver {
     const text = line.level === 'error' ? getMessageWithError(line) : line.message;
     const key = byMessage.has(text) ? text : text.replace(/request ".*"|[0-9a-f]{8,}|\d+|token:? \S+/g, '0');
     if (byMessage.size >= maxMessages) return byMessage.get(key) ?? pattern;
-    return getOrCreate(byMessage, key, () => ({ ...pattern, title: `"${quoteLogText(line.message, 28)}"` }));
+    return getOrCreate(byMessage, key, () => ({ ...pattern, title: `"${formatTitle(line)}"` }));
   };
+}
+
+const maxTitleLength = 28;
+
+/** etcd logs the error in a field. Other programs append it to the message, so the cause is at the end. */
+function formatTitle({ message, program }: LogLine): string {
+  const text = quoteLogText(message);
+  if (program === undefined || text.length <= maxTitleLength || !text.includes(': '))
+    return quoteLogText(message, maxTitleLength);
+  const end = text.slice(-18).replace(/^.*: |^\S* |"+$/g, '');
+  return `${text.slice(0, maxTitleLength - end.length).trimEnd()}...${end}`;
 }
 
 export const toLogLine = (message: string, at?: number): LogLine => ({ at, level: 'unknown', message, fields: {} });

@@ -4,7 +4,8 @@ import { sumBy } from '../../util/math.ts';
 import { exitKinds } from './exits.ts';
 import type { LineStats } from './line-stats.ts';
 import { restartedKind } from './member-tally.ts';
-import type { LogKind } from './patterns/log-pattern.ts';
+import { findClientProgram, unknownClient } from './parse/client-programs.ts';
+import { failedConnections, type LogKind } from './patterns/log-pattern.ts';
 
 export type RankedRow = LineStats & {
   readonly pattern: LogKind;
@@ -54,10 +55,32 @@ export function rankRows<Row extends RankedRow>(unranked: readonly Row[]): Row[]
       Number(hasError(b)) - Number(hasError(a)),
   );
   const causes = sorted.filter(({ severity }) => severity !== 'info');
-  return sorted.map((row) => ({
+  const explained = sorted.map((row) => ({
     ...row,
     explainedBy: causes.find((cause) => canCause(cause, row) && coincides(cause, row))?.pattern,
   }));
+  return putEarlierErrorFirst(explained);
+}
+
+/** Clients notice within this time that etcd is gone, or has not started. */
+const noticeDelayMs = 300_000;
+
+/** Failed connections only show that etcd is down. The error that preceded them stays current as long as they do. */
+function putEarlierErrorFirst<Row extends RankedRow>(rows: Row[]): Row[] {
+  const [symptom, ...others] = rows;
+  if (symptom?.since === undefined || !failedConnections.includes(symptom.pattern.id)) return rows;
+  const { since, isRecent } = symptom;
+  const [cause] = others
+    .filter((row) => isUnknownError(row) && (row.first ?? 0) <= since && (row.last ?? 0) >= since - noticeDelayMs)
+    .toSorted((a, b) => (a.first ?? 0) - (b.first ?? 0));
+  if (cause === undefined) return rows;
+  return [{ ...cause, isRecent }, { ...symptom, explainedBy: cause.pattern }, ...others.filter((row) => row !== cause)];
+}
+
+/** The error of a mere client is another symptom. */
+function isUnknownError({ pattern, severity, example: { level, program } }: RankedRow): boolean {
+  if (!pattern.isFallback || severity === 'info' || level !== 'error') return false;
+  return program === undefined || program === unknownClient.name || findClientProgram(program)?.managesEtcd === true;
 }
 
 /** A request is logged when it ends or times out, which can be this long after its cause. */

@@ -7,7 +7,8 @@ import {
   isAboutEtcd,
   reportsFailure,
 } from '../../../model/files/about-etcd.ts';
-import { shorten } from '../../../text/shorten.ts';
+import { redactLogText } from '../../../text/redact-log.ts';
+import { maxTextLength, shorten } from '../../../text/shorten.ts';
 import { type ClientProgram, clientPrograms, clientReady, rancherStart, unknownClient } from './client-programs.ts';
 import { parseLevel } from './formats.ts';
 import { parseLeadingObject, parseStringLiteral } from './json-text.ts';
@@ -188,9 +189,18 @@ const grpcWrappers =
   /\[core\] ?|\[Channel #[^\]]{1,40}\] ?|grpc: addrConn\.createTransport |rpc error: code = \w+ desc = |(?:latest balancer|last connection|connection) error: (?:desc = )?|transport: /g;
 const grpcAddress = /\{ {0,9}(?:"?Addr"?: ")?([^\s"]{1,300})[ "].{0,500}?\}\. Err ?: ?/;
 
+/** Redacting a longer text takes too long. */
+const maxErrorLength = 10 * maxTextLength;
+
+/** Keeps the cause at the end. The whole text is redacted first, because the cut can remove the label of a secret. */
+function shortenError(text: string): string {
+  const hasCause = text.length > maxTextLength && text.length <= maxErrorLength && /: [\w /]+"*$/.test(text.slice(-80));
+  return hasCause ? `${shorten(text)} ...${redactLogText(text).slice(-80)}` : shorten(text);
+}
+
 const simplifyClientMessage = (message: string): string =>
   copyString(
-    shorten(
+    shortenError(
       message
         .replace(grpcAddress, '$1: ')
         .replace(/^\}\. Err: /, '')

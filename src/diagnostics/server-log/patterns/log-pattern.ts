@@ -42,7 +42,8 @@ export type LogKind = Omit<LogPattern, 'regex'>;
 
 // Values for `explains`, which must not form a cycle that `canCause` does not break.
 export const clientExits = ['client-exit', 'manager-failed', 'lease-lost'];
-export const clientFailures = ['client-unreachable', 'client-timeout', ...clientExits];
+export const failedConnections = ['client-unreachable', 'client-timeout'];
+export const clientFailures = [...failedConnections, ...clientExits];
 export const slowRequests = ['slow-read-index', 'slow-apply', 'slow-request', 'api-server-slow', ...clientFailures];
 export const failedStart = ['unfinished-start', 'service-timeout', ...clientFailures];
 export const noService = ['not-published', 'slow-read-index', ...failedStart];
