@@ -28,9 +28,11 @@ export const decisiveMessage = joinRegexes(
 export const perfFailure =
   /FAIL: (?:Throughput too low|too many errors$|ERROR\(.{1,300}\) -> )|Slowest request took too long: |Stddev too high: /;
 
+export const stalledLearner = /Learner \S{1,300} stalled at RaftAppliedIndex=\d+(?: for \S{1,30}s)?/;
+
 const { leaderChanged, timedOut, refused, memberRefused } = etcdErrors;
 
-/** The known failure messages of etcd, etcdctl and the API server's `/readyz`. */
+/** The known failure messages of etcd, etcdctl, K3s and the API server's `/readyz`. */
 export const etcdMessage = joinRegexes(
   decisiveMessage,
   serverMessage,
@@ -39,6 +41,7 @@ export const etcdMessage = joinRegexes(
   refused,
   memberRefused,
   perfFailure,
+  stalledLearner,
   /\[-\]etcd[\w-]{0,30} failed.*/,
 );
 
@@ -54,7 +57,6 @@ const etcdPhrase = joinRegexes(
   // etcdctl, etcd's client library, the API server, and K3s and RKE2 use these words for it.
   /rafthttp: |failed to commit proposal|member [\da-f]{12,16} is unhealthy/,
   /retrying of unary invoker|error creating storage factory|test data store connection|tombstone file has been detected/,
-  /at RaftAppliedIndex=/,
   // An excerpt of the API server's log can start after the address in a connection error.
   /Err(?<=^\}\. Err): connection error: /,
   etcdMessage,

@@ -104,6 +104,11 @@ const rows: [source: string, lines: string[], expected: RegExp][] = [
     ],
     /^warning TLS handshake failed .* K3s or RKE2/,
   ],
+  [
+    'k3s-io/k3s pkg/etcd/etcd.go',
+    [logrus('warning', 'Learner cp-3 stalled at RaftAppliedIndex=0 for 1m15s')],
+    /^warning learner not catching up .* K3s or RKE2/,
+  ],
   ['rancher/rke2 pkg/executor/staticpod/spw.go', [logrus('info', 'Pod for etcd is synced')], /log of RKE2/],
   [
     'k0sproject/k0s pkg/supervisor/supervisor.go',

@@ -1,5 +1,11 @@
 import { etcdErrors, joinRegexes } from '../../../model/core/etcd-errors.ts';
-import { decisiveMessage, perfFailure, reportsFailure, serverMessage } from '../../../model/files/about-etcd.ts';
+import {
+  decisiveMessage,
+  perfFailure,
+  reportsFailure,
+  serverMessage,
+  stalledLearner,
+} from '../../../model/files/about-etcd.ts';
 import { findClientProgram } from '../parse/client-programs.ts';
 import type { LogLine } from '../parse/log-entry.ts';
 import { clientExits, clientFailures, type LogKind, type LogPattern, peerLoss } from './log-pattern.ts';
@@ -66,6 +72,15 @@ const clientPatterns: readonly LogPattern[] = [
     ],
     advice:
       'etcd rejects a new member while another one is unreachable or still joining. Run etcdoc check on an existing server, and check that ports 2379 and 2380 are open between the servers.',
+  },
+  {
+    id: 'learner-stalled',
+    title: 'learner not catching up',
+    regex: joinRegexes(stalledLearner, /Removed learner \S+ from etcd/),
+    severity: 'warning',
+    isTransient: true,
+    minCount: 3,
+    advice: 'Check that etcd runs on the joining server, and that ports 2379 and 2380 are open between the servers.',
   },
   {
     id: 'client-v2-api',
