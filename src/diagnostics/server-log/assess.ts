@@ -1,6 +1,6 @@
 import { describeProbe, formatExitAdvice } from '../../model/commands/exit-advice.ts';
 import type { Level, Severity } from '../../model/core/severity.ts';
-import { decisiveMessage } from '../../model/files/about-etcd.ts';
+import { decisiveMessage, reportsFailure } from '../../model/files/about-etcd.ts';
 import { findLoggedLoop } from '../../model/history/crash-loop.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { formatDuration, formatSeconds, joinLabels } from '../../util/format.ts';
@@ -19,6 +19,7 @@ import type { LogKind } from './patterns/log-pattern.ts';
 import { noLeaderPattern, startPattern } from './patterns/server.ts';
 import { describeQuorumLoss, listQuorumLosses } from './quorum.ts';
 import { type RankedRow, rankRows } from './rank.ts';
+import type { LogReadResult } from './read.ts';
 import { explainEmptyLog, isNearLogEnd, recentLogLabel, summarizeLogGaps } from './read-summary.ts';
 import { describeRestarts, overlappingStopsKind } from './restarts.ts';
 import { describeLargeResponses, listAdvice } from './slow-requests.ts';
@@ -68,11 +69,14 @@ export function buildLogRows(
       const memberStats = pattern === unfinishedStartKind ? member.unfinishedStart : member.kinds.get(pattern);
       return memberStats === undefined ? [] : { ...memberStats, label: member.label, end: member.lastAt || end };
     });
-    const isUnresolved = pattern === unfinishedStartKind || down.some(({ finalExit }) => finalExit?.kind === pattern);
+    const isUnresolved =
+      (pattern.isFromHost && read.lines > 0) ||
+      pattern === unfinishedStartKind ||
+      down.some(({ finalExit }) => finalExit?.kind === pattern);
     const row: LogSummaryRow = {
       ...stats,
       pattern,
-      severity: decideSeverity(pattern, stats, read.lines),
+      severity: decideSeverity(pattern, stats, read),
       isRecent: isUnresolved || [{ ...stats, end }, ...byMember].some((part) => isNearLogEnd(part.last, part.end)),
       isFinalExit:
         finalKinds.includes(pattern) &&
@@ -170,7 +174,7 @@ const stuckStartMs = 10_000;
 /** Someone picked the lines of a log this short, so a single failure in it counts. */
 const maxExcerptLines = 20;
 
-function decideSeverity(pattern: LogKind, stats: LineStats, lines: number): Severity {
+function decideSeverity(pattern: LogKind, stats: LineStats, read: LogReadResult): Severity {
   const { count, first = 0, last = 0, example, exits } = stats;
   if (pattern === unfinishedStartKind) return last - first >= stuckStartMs ? 'critical' : 'warning';
   const client = findClientProgram(exits?.line.program);
@@ -178,7 +182,15 @@ function decideSeverity(pattern: LogKind, stats: LineStats, lines: number): Seve
   if (pattern === clientExitPattern) return 'warning';
   if (isOnlyContext(pattern, example)) return 'info';
   if (count >= (pattern.minCount ?? 1) || decisiveMessage.test(example.message)) return pattern.severity;
-  return pattern.severity === 'critical' || lines <= maxExcerptLines ? 'warning' : 'info';
+  return pattern.severity === 'critical' || read.lines <= maxExcerptLines || isAfterLog(stats, read)
+    ? 'warning'
+    : 'info';
+}
+
+/** Whether the program that manages etcd reports a failure after the end of etcd's saved log. */
+function isAfterLog({ last = 0, example }: LineStats, { to = last, fileOrigins }: LogReadResult): boolean {
+  const isManager = findClientProgram(example.program)?.managesEtcd === true;
+  return isManager && fileOrigins.size > 0 && last > to && reportsFailure(example.message);
 }
 
 function describeRow(pattern: LogKind, stats: LineStats, scope: string): Pick<LogSummaryRow, 'description' | 'name'> {
@@ -202,6 +214,8 @@ function describeRow(pattern: LogKind, stats: LineStats, scope: string): Pick<Lo
     return { name: `${name} (${exited})`, description: `${statement ?? name}: ${subject ? counted : explained}` };
   }
   const author = example.program === undefined ? '' : ` by ${example.program}`;
+  if (pattern.isFromHost)
+    return { name, description: `${name} (logged ${times}${author}: ${formatExitLine(example)})` };
   if (statement !== undefined) return { name, description: `${statement} (logged ${times}${author})` };
   if (pattern.isFallback)
     return { name, description: `${example.program ?? 'etcd'} logged "${formatExitLine(example)}" ${times}` };
@@ -225,11 +239,11 @@ const maxNames = 5;
 /** Recent problems keep their severity, and older ones are at most warnings. An incomplete read is never ok. */
 export function assessLog(
   rows: readonly LogSummaryRow[],
-  { read, members, restarts }: LogEvidence,
+  { read, members, restarts, doubt }: LogEvidence,
   down: readonly MemberEvidence[],
 ): Pick<Conclusion<never>, 'verdict' | 'summary'> {
   const level = decideLevel(rows, down);
-  const missing = summarizeLogGaps(read);
+  const missing = [summarizeLogGaps(read), doubt].filter(Boolean).join('; ') || undefined;
   if (level === 'ok' && read.lines === 0) return { verdict: 'unknown', summary: explainEmptyLog(read) };
   const problems = rows.filter(({ severity }) => severity !== 'info');
   const [first, ...others] = problems.filter((row) => row.isRecent);

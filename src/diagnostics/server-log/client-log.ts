@@ -1,8 +1,6 @@
 import { etcdErrors } from '../../model/core/etcd-errors.ts';
 import { decisiveMessage, etcdMessage } from '../../model/files/about-etcd.ts';
 import { getOrCreate } from '../../util/collections.ts';
-import { plural } from '../../util/format.ts';
-import { formatExitLine } from './format-line.ts';
 import { startupMs } from './lifecycle.ts';
 import { addLineStats, type KindResolver, type LineStats, toLineStats } from './line-stats.ts';
 import {
@@ -48,7 +46,6 @@ type ServiceState = {
 /** Names are untrusted input, so the number of clients is capped. */
 const maxClients = 200;
 const maxPending = 1000;
-const maxNotes = 3;
 
 /** Counts what etcd's hosts and clients log about it. */
 export function createClientLog(resolveKind: KindResolver) {
@@ -81,12 +78,8 @@ export function createClientLog(resolveKind: KindResolver) {
         listWithOutcomes(tally, servingAt).map(([kind, stats]) => [kind, withAuthor(stats, tally)] as const),
       );
       const kinds = rows.filter((row) => lines + unparsed.length === 0 || outweighsOwnLog(...row, etcdLogs));
-      const notes = rows
-        .filter((row) => !kinds.includes(row))
-        .map(([, { example }]) => `Not counted, because etcd's own log is better evidence: ${formatExitLine(example)}`);
-      const rest = notes.splice(maxNotes);
-      if (rest.length > 0) notes.push(`Not counted for the same reason: ${plural(rest, '# more message')}.`);
-      return { kinds, logs, notes };
+      const ignored = rows.filter((row) => !kinds.includes(row)).map(([, { example }]) => example);
+      return { kinds, logs, ignored };
     },
   };
 }

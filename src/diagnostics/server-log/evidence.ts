@@ -3,11 +3,14 @@ import { openHostWithProc, ticksToSeconds } from '../../collector/host/kernel-fi
 import { readProcessStat } from '../../collector/host/process-stats.ts';
 import { getDistributionProfile } from '../../model/commands/distributions.ts';
 import { getOrCreate } from '../../util/collections.ts';
+import { plural } from '../../util/format.ts';
 import type { EtcdLocation, Progress } from '../diagnostic.ts';
 import { readsClientLogs } from '../diagnostic.ts';
 import { type ApiServerSummary, createApiServerLog, formatApiRequest } from './api-server.ts';
 import { createClientLog } from './client-log.ts';
+import { formatExitLine } from './format-line.ts';
 import { readHostExits } from './host-exits.ts';
+import { createHostLog } from './host-log.ts';
 import { findJournal } from './journal.ts';
 import { addLineStats, createKindResolver, type LineStats, toLogLine } from './line-stats.ts';
 import {
@@ -21,7 +24,7 @@ import {
 } from './member-tally.ts';
 import type { LogMember, LogWriter } from './members.ts';
 import { createClientLineReader } from './parse/client-lines.ts';
-import type { OtherEntry } from './parse/log-entry.ts';
+import type { LogLine, OtherEntry } from './parse/log-entry.ts';
 import type { LogKind } from './patterns/log-pattern.ts';
 import { forcedClusterPattern, startPattern } from './patterns/server.ts';
 import type { RaftState } from './raft-state.ts';
@@ -37,6 +40,8 @@ export type LogEvidence = {
   /** The restarts that the logs of all members show to be harmless. */
   readonly restarts: readonly CleanRestart[];
   readonly apiServer: ApiServerSummary;
+  /** Why a quiet log is not OK, although nothing reports a failure of etcd. */
+  readonly doubt?: string | undefined;
   readonly read: LogReadResult;
 };
 
@@ -67,11 +72,13 @@ export async function* readLogEvidence(options: LogReadOptions): AsyncGenerator<
   const getTally = (writer: LogWriter) => getOrCreate(tallies, writer, createMemberTally);
   const resolveKind = createKindResolver();
   const clientLog = createClientLog(createKindResolver());
+  const hostLog = createHostLog();
   const apiServerLog = createApiServerLog(options);
   let order = 0;
   const serverLog = yield* readServerLog(options, {
     onLine: (line, writer, log) => tallyLine(getTally(writer), line, { log, order: ++order }, resolveKind),
     onEvent: (event, at, writer, log) => tallyEvent(getTally(writer), event, at, { log, order: ++order }),
+    onHostLine: (line, origin, log) => hostLog.addLine(line, { origin, log, order: ++order }),
     onTrace: apiServerLog.addLine,
     ...(readsClientLogs(options.log) && { onClientLine: clientLog.addLine }),
   });
@@ -110,18 +117,37 @@ export async function* readLogEvidence(options: LogReadOptions): AsyncGenerator<
   if (limitNote !== undefined) notes.push(limitNote);
   const members = logs.map(({ label, id, writers, parts }) => {
     const summary = summarizeTallies(parts, findServingTime(writers, tallies), createPlannedTest(planned));
-    return { label, id, ...summary, history: { ...summary.history, bootedAt } };
+    return { label, id, writers, ...summary, history: { ...summary.history, bootedAt } };
   });
   const kinds = new Map<LogKind, LineStats>(overlap && [[overlappingStopsKind, overlap]]);
   const clients = clientLog.finish(serverLog, Math.max(0, ...members.map(({ servingAt }) => servingAt)));
-  for (const counted of [...members.map((member) => member.kinds), clients.kinds])
+  const host = hostLog.finish(members, serverLog);
+  for (const counted of [...members.map((member) => member.kinds), clients.kinds, host.kinds])
     for (const [kind, stats] of counted) addLineStats(kinds, kind, stats);
   for (const slow of apiServer.slow)
     addLineStats(kinds, slowApiServerKind, { ...slow, example: toLogLine(formatApiRequest(slow), slow.last) });
-  const etcdLogs = [...new Set([...serverLog.etcdLogs, ...clients.logs])];
-  notes.push(...clients.notes);
+  const etcdLogs = [...new Set([...serverLog.etcdLogs, ...clients.logs, ...host.logs])];
+  notes.push(...describeIgnored([...host.ignored, ...clients.ignored]));
   const writers = serverLog.members.flatMap((member) => listWriters(member, tallies));
-  return { kinds, members, writers, restarts: planned, apiServer, read: { ...serverLog, etcdLogs, notes } };
+  return {
+    kinds,
+    members,
+    writers,
+    restarts: planned,
+    apiServer,
+    doubt: host.doubt,
+    read: { ...serverLog, etcdLogs, notes },
+  };
+}
+
+const maxIgnoredNotes = 3;
+
+function describeIgnored(lines: readonly LogLine[]): string[] {
+  const notes = lines
+    .slice(0, maxIgnoredNotes)
+    .map((line) => `Not counted, because etcd's own log is better evidence: ${formatExitLine(line)}`);
+  const rest = lines.length - notes.length;
+  return rest === 0 ? notes : [...notes, `Not counted for the same reason: ${plural(rest, '# more message')}.`];
 }
 
 function listWriters({ label, writers }: LogMember, tallies: ReadonlyMap<LogWriter, MemberTally>): WriterEvidence[] {

@@ -3,7 +3,7 @@ import { formatBytes } from '../../util/format.ts';
 import { formatExampleLine } from './format-line.ts';
 import { copyString } from './parse/line-meta.ts';
 import type { LogLine } from './parse/log-entry.ts';
-import { classifyProgram } from './parse/programs.ts';
+import { classifyProgram, etcdUnit } from './parse/programs.ts';
 import { clientExitPattern } from './patterns/clients.ts';
 import { fatalErrors, fatalPattern } from './patterns/fallbacks.ts';
 import type { LogKind } from './patterns/log-pattern.ts';
@@ -181,9 +181,6 @@ export function describeServerExit(exit: ServerExit): string {
   return parts.join('; ') + caveat;
 }
 
-/** Units whose main process is etcd or embeds it. Excludes units such as `etcd-backup` and `etcdoc`. */
-const etcdUnit =
-  /^(?:(?!(?:backup|restore|snapshot|defrag|wait|check|init)[-_])(?:[a-z\d]{1,30}[-_])?etcd(?:[-_](?:member|events|main|server|node|cluster|container))?(?:[-_]?\d+|@.+)?|k3s|k0scontroller|microshift-etcd|snap\.(?:etcd|k8s)\.etcd|snap\.microk8s\.daemon-etcd)$/;
 /**
  * systemd can name a started unit by its description alone. Only the known descriptions count, because the start of
  * a unit such as "etcd backup" would hide that etcd is down.

@@ -51,14 +51,14 @@ export function createKindResolver(): KindResolver {
     const text = line.level === 'error' ? getMessageWithError(line) : line.message;
     const key = byMessage.has(text) ? text : text.replace(/request ".*"|[0-9a-f]{8,}|\d+|token:? \S+/g, '0');
     if (byMessage.size >= maxMessages) return byMessage.get(key) ?? pattern;
-    return getOrCreate(byMessage, key, () => ({ ...pattern, title: `"${formatTitle(line)}"` }));
+    return getOrCreate(byMessage, key, () => ({ ...pattern, title: `"${formatLineTitle(line)}"` }));
   };
 }
 
 const maxTitleLength = 28;
 
 /** etcd logs the error in a field. Other programs append it to the message, so the cause is at the end. */
-function formatTitle({ message, program }: LogLine): string {
+export function formatLineTitle({ message, program }: LogLine): string {
   const text = quoteLogText(message);
   if (program === undefined || text.length <= maxTitleLength || !text.includes(': '))
     return quoteLogText(message, maxTitleLength);

@@ -46,7 +46,7 @@ export type MemberTally = {
   restartCounter?: number | undefined;
 };
 
-export type MemberLogSummary = Pick<MemberTally, 'restartCounter'> & {
+export type MemberLogSummary = Pick<MemberTally, 'restartCounter' | 'lastStart'> & {
   readonly kinds: ReadonlyMap<LogKind, LineStats>;
   /** The time of its last line. */
   readonly lastAt: number;
@@ -200,10 +200,8 @@ export function summarizeTallies(
   const startedAt = kinds.get(startPattern)?.last ?? 0;
   const counters = parts.flatMap(({ restartCounter }) => restartCounter ?? []);
   const starts = parts.flatMap((part) => part.starts);
-  const lastEvents = [
-    ...parts.flatMap(({ lastStart }) => lastStart ?? []),
-    ...exits.slice(-2).flatMap(({ reports }) => reports),
-  ];
+  const lastStarts = parts.flatMap(({ lastStart }) => lastStart ?? []);
+  const lastEvents = [...lastStarts, ...exits.slice(-2).flatMap(({ reports }) => reports)];
   const lastLogged = lastEvents.filter(({ log }) => log !== undefined);
   const history = listRuns(starts, exits, lastLogged.reduce<Position | undefined>(pickLater, undefined)?.log);
   return {
@@ -217,6 +215,7 @@ export function summarizeTallies(
         parts.flatMap(({ failedChecks }) => failedChecks),
       ),
     lastAt: Math.max(0, ...parts.map(({ newest }) => newest?.at ?? 0)),
+    lastStart: lastStarts.reduce<Position | undefined>(pickLater, undefined),
     servingAt,
     compactedAt: Math.max(0, ...parts.map(({ compactedAt = 0 }) => compactedAt)),
     raft: mergeRaftStates(parts.map(({ raft }) => raft)),

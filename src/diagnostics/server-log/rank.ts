@@ -2,7 +2,7 @@ import { compareSeverity, type Severity } from '../../model/core/severity.ts';
 import { getOrCreate } from '../../util/collections.ts';
 import { sumBy } from '../../util/math.ts';
 import { exitKinds } from './exits.ts';
-import type { LineStats } from './line-stats.ts';
+import { formatLineTitle, type LineStats } from './line-stats.ts';
 import { restartedKind } from './member-tally.ts';
 import { findClientProgram, unknownClient } from './parse/client-programs.ts';
 import { failedConnections, type LogKind } from './patterns/log-pattern.ts';
@@ -71,14 +71,19 @@ function putEarlierErrorFirst<Row extends RankedRow>(rows: Row[]): Row[] {
   if (symptom?.since === undefined || !failedConnections.includes(symptom.pattern.id)) return rows;
   const { since, isRecent } = symptom;
   const [cause] = others
-    .filter((row) => isUnknownError(row) && (row.first ?? 0) <= since && (row.last ?? 0) >= since - noticeDelayMs)
+    .filter((row) => canExplainOutage(row) && (row.first ?? 0) <= since && (row.last ?? 0) >= since - noticeDelayMs)
     .toSorted((a, b) => (a.first ?? 0) - (b.first ?? 0));
   if (cause === undefined) return rows;
-  return [{ ...cause, isRecent }, { ...symptom, explainedBy: cause.pattern }, ...others.filter((row) => row !== cause)];
+  // The note on the symptom adds its own quotes.
+  const explainedBy = cause.pattern.isFallback
+    ? { ...cause.pattern, title: formatLineTitle(cause.example) }
+    : cause.pattern;
+  return [{ ...cause, isRecent }, { ...symptom, explainedBy }, ...others.filter((row) => row !== cause)];
 }
 
 /** The error of a mere client is another symptom. */
-function isUnknownError({ pattern, severity, example: { level, program } }: RankedRow): boolean {
+function canExplainOutage({ pattern, severity, example: { level, program } }: RankedRow): boolean {
+  if (pattern.isFromHost) return true;
   if (!pattern.isFallback || severity === 'info' || level !== 'error') return false;
   return program === undefined || program === unknownClient.name || findClientProgram(program)?.managesEtcd === true;
 }

@@ -15,7 +15,8 @@ import { type FoundLogs, type LogSource, readLogSources, type SourcesRead, type 
 import { createMemberTracker, getFileOrigin, type LogMember, type LogWriter, toLogMember } from './members.ts';
 import { createClientLineReader, isRelatedLine } from './parse/client-lines.ts';
 import { type ClientProgram, isKnownClient } from './parse/client-programs.ts';
-import type { LogLine, OtherEntry, ServerLogEntry, UnparsedReason } from './parse/log-entry.ts';
+import { createHostLineReader } from './parse/host-lines.ts';
+import type { HostLine, LogLine, OtherEntry, ServerLogEntry, UnparsedReason } from './parse/log-entry.ts';
 import { canBeApiTrace } from './parse/programs.ts';
 import { parseSupervisorEvent, withSupervisorTime } from './supervisors.ts';
 import { createTailWindow } from './tail-window.ts';
@@ -36,6 +37,8 @@ export type LogReadResult = SourcesRead & {
   readonly unconfirmed: readonly string[];
   /** The files with any line from or about etcd, or about the unit that runs it. */
   readonly related: readonly string[];
+  /** The origins that are files, and not hosts or pods. Empty for local logs. */
+  readonly fileOrigins: ReadonlySet<string>;
   /** Whether the journal of a systemd unit was read. */
   readonly hasJournal: boolean;
   /** The hosts and clients of etcd whose lines were seen. */
@@ -75,6 +78,8 @@ export type ServerLogListener = {
   readonly onTrace: (line: OtherLine) => void;
   /** Receives what other programs say about etcd. `origin` is their pod, host or file. */
   readonly onClientLine?: (line: LogLine, origin: string, log: string) => void;
+  /** Only named files have these lines. For a local log, the running etcd is better evidence. */
+  readonly onHostLine?: (line: HostLine, origin: string, log: string) => void;
 };
 
 /** The start of the window for local logs, in epoch ms. */
@@ -85,7 +90,10 @@ export function resolveLocalSince({ since }: LogSelection): number {
 
 /** An entry without a timestamp inherits that of the previous entry. */
 type LocatedEntry = {
-  readonly entry: ServerLogEntry | { readonly kind: 'client'; readonly line: LogLine };
+  readonly entry:
+    | ServerLogEntry
+    | { readonly kind: 'client'; readonly line: LogLine }
+    | { readonly kind: 'host'; readonly line: HostLine };
   readonly log: string;
   readonly origin: string;
   readonly at?: number | undefined;
@@ -106,6 +114,7 @@ export async function* readServerLog(
   const tally = createTally(listener, units);
   const [withLines, related, unconfirmed] = [new Set<string>(), new Set<string>(), new Set<string>()];
   const programs = new Set<ClientProgram>();
+  const fileOrigins = new Set<string>();
   let [older, lastAt] = [0, 0];
   const drop = () => {
     older += 1;
@@ -115,10 +124,14 @@ export async function* readServerLog(
     readLogSources(sources, options, ({ name, entry: archivePath, archive }) => {
       const fileOrigin = getFileOrigin(archivePath === undefined ? name : `${archive}/${archivePath}`);
       const getOrigin = ({ source }: ServerLogEntry) => (files === undefined ? '' : (source ?? fileOrigin));
+      if (files !== undefined) fileOrigins.add(fileOrigin);
+      const readHostLine = files && listener.onHostLine && createHostLineReader(archivePath ?? name);
       let previousAt: number | undefined;
       const readClientLine = createClientLineReader(archivePath ?? name, (program) => programs.add(program));
       const select = (entry: ServerLogEntry): LocatedEntry['entry'] | undefined => {
         if (entry.kind !== 'other' || canBeApiTrace(entry.text) || parseEvent(entry, units)) return entry;
+        const hostLine = readHostLine?.(entry);
+        if (hostLine !== undefined) return { kind: 'host', line: hostLine };
         const line = listener.onClientLine && readClientLine(entry);
         if (entry.isUnconfirmed && line === undefined) unconfirmed.add(name);
         return line && { kind: 'client', line };
@@ -128,8 +141,8 @@ export async function* readServerLog(
         if (!related.has(name) && isRelatedLine(input, entry !== undefined)) related.add(name);
         if (entry === undefined) return;
         previousAt = getEntryTime(entry) ?? previousAt;
-        lastAt = Math.max(lastAt, previousAt ?? 0);
-        if (entry.kind !== 'client' || isKnownClient(entry.line.program)) withLines.add(name);
+        if (!isDiskError(entry)) lastAt = Math.max(lastAt, previousAt ?? 0);
+        if (isAlwaysUsed(entry)) withLines.add(name);
         emit({ entry, log: name, origin: getOrigin(input), at: previousAt });
       };
     });
@@ -138,7 +151,7 @@ export async function* readServerLog(
   if (files !== undefined && requested !== undefined && 'seconds' in requested) {
     const canReadAgain = sources.every(({ bytes }) => bytes !== undefined);
     const tailWindow = createTailWindow(requested.seconds * 1000, canReadAgain, tally.add, drop);
-    read = yield* readAll((located) => tailWindow.add(located, located.at));
+    read = yield* readAll((located) => tailWindow.add(located, located.at, !isDiskError(located.entry)));
     const tail = tailWindow.finish();
     [since, end] = [tail.since, keepFinite(tail.end)];
     if (tail.needsReread && !signal.aborted) {
@@ -154,6 +167,7 @@ export async function* readServerLog(
     ...read,
     ...counts,
     lastAt,
+    fileOrigins,
     related: [...related],
     hasJournal: sources.some(({ name, unit }) => unit !== undefined && read.names.includes(name)),
     programs: [...programs],
@@ -177,6 +191,15 @@ const parseEvent = (line: OtherLine, units: readonly string[]): ServiceEvent | u
   parseSupervisorEvent(line) ?? parseServiceEvent(line, units);
 
 const getEntryTime = (entry: LocatedEntry['entry']) => ('line' in entry ? entry.line.at : entry.at);
+
+const isDiskError = (entry: LocatedEntry['entry']): boolean => entry.kind === 'host' && entry.line.report === 'disk';
+
+const isAlwaysUsed = (entry: LocatedEntry['entry']): boolean =>
+  entry.kind === 'client' ? isKnownClient(entry.line.program) : entry.kind !== 'host';
+
+/** A quote has nothing to do with the time of the line above it. */
+const withTime = <Line extends LogLine>(line: Line, at: number | undefined): Line =>
+  line.quotedIn ? line : { ...line, at };
 
 const keepFinite = (at: number) => (Number.isFinite(at) ? at : undefined);
 
@@ -209,8 +232,8 @@ function createTally(listener: ServerLogListener, units: readonly string[]) {
       } else if (entry.kind === 'unparsed') {
         const first = unread.get(entry.reason) ?? { reason: entry.reason, count: 0, log, line: entry.lineNumber };
         unread.set(entry.reason, { ...first, count: first.count + 1 });
-      } else if (entry.kind === 'client')
-        listener.onClientLine?.(entry.line.quotedIn ? entry.line : { ...entry.line, at }, origin, log);
+      } else if (entry.kind === 'client') listener.onClientLine?.(withTime(entry.line, at), origin, log);
+      else if (entry.kind === 'host') listener.onHostLine?.(withTime(entry.line, at), origin, log);
       else addOther(entry, log, origin, at);
     },
     finish() {

@@ -28,9 +28,9 @@ export function createTailWindow<T>(spanMs: number, canReadAgain: boolean, emit:
       }
   };
   return {
-    /** Entries without a timestamp are always included. */
-    add(entry: T, at: number | undefined): void {
-      end = Math.max(end, at ?? end);
+    /** Entries without a timestamp are always included. One that need not be about etcd cannot be the end. */
+    add(entry: T, at: number | undefined, canBeEnd = true): void {
+      if (canBeEnd) end = Math.max(end, at ?? end);
       if (needsReread) return;
       const text = JSON.stringify(entry);
       buffer.push({ at: at ?? Number.POSITIVE_INFINITY, text });

@@ -77,7 +77,8 @@ export function createLineClassifier(
       const program = line.program?.name;
       const at = times.resolve(line, program === 'systemd' || program === 'kernel' || text.includes('(total time: '));
       const isUnconfirmed = canBeEtcdFailure(line) || undefined;
-      emit({ kind: 'other', text, program, pid, source, at, isUnconfirmed });
+      const isZoneAssumed = (program === 'kernel' && at !== undefined && !times.hasZone()) || undefined;
+      emit({ kind: 'other', text, program, pid, source, at, isZoneAssumed, isUnconfirmed });
     } else if (parsed.line === undefined)
       emit({ kind: 'unparsed', reason: parsed.reason ?? 'form', lineNumber, source, at: times.resolve(line, true) });
     else {

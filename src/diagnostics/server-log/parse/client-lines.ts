@@ -82,7 +82,7 @@ function nameAuthor({ name, managesEtcd }: ClientProgram, text: string, { level 
 function isLifecycleLine({ level, message }: LogLine, program: ClientProgram | undefined): boolean {
   if (program === undefined) return false;
   if (level === 'fatal') return program.managesEtcd ?? /deadline exceeded|election lost/.test(message);
-  // The only raft group of a program that manages etcd is etcd's. A pod in a klog line can have any name.
+  // The only raft group of a program that manages etcd is etcd's.
   if (program.managesEtcd && /(?:^| )learner /i.test(message)) return true;
   return clientReady.test(message) || rancherStart.test(message) || /self because .{0,40}DCS/.test(message);
 }
@@ -152,7 +152,7 @@ const logFormat = new RegExp(
   `^(?!Error: )(?:${formats.map(({ source }) => source.slice(1)).join('|')}|\\{.*"level" ?:|Trace\\[\\d)`,
 );
 
-function parseClientLine(text: string, label: string | undefined): LogLine | undefined {
+export function parseClientLine(text: string, label: string | undefined): LogLine | undefined {
   if (text.startsWith('{') && text.includes('"msg"')) return parseJsonLine(text);
   const [head = '', levelName = 'info'] = formats.map((format) => format.exec(text)).find(Boolean) ?? [];
   const rest = text.slice(head.length);

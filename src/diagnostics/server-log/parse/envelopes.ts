@@ -36,6 +36,19 @@ const envelopes: readonly Envelope[] = [
       return rest;
     },
   },
+  // dmesg, also with -T and from Talos. A journal with times since boot names the program of each line.
+  {
+    regex: anchor(
+      raw`(?:${sinceBoot}|\[\w{3} (?<day>\w{3} [ \d]?\d) (?<clock>[\d:]{8}) (?<year>\d{4})\]|(?:(?<host>[\da-f.:]{3,45}): )?kern: +\w+: \[(?<time>${isoTime})\]:) (?!${lineStart}|[^{]{0,300}\{"|(?:\S+ )?(?:\S+\[\d+\]|kernel|systemd|etcd): (?!segfault|page alloc))`,
+    ),
+    isOuter: true,
+    unwrap(rest, meta, { groups: { day, year, clock } = {} }) {
+      if (day !== undefined) meta.time = findTimestamp(`${day} ${year} ${clock}`);
+      meta.program = 'kernel';
+      meta.isSyslog = true;
+      return rest;
+    },
+  },
   { ...prefixes.syslog, unwrap: unwrapSyslog },
   { ...prefixes.process, unwrap: unwrapSyslog },
   // RFC 5424 syslog.
@@ -107,6 +120,12 @@ const kernelPrefix = anchor(`${sinceBoot} `);
 
 function unwrapSyslog(rest: string, meta: LineMeta): string {
   meta.isSyslog = true;
+  // The kernel starts this message with the process, which looks like its writer.
+  if (rest.startsWith('segfault at ')) {
+    const task = `${meta.program}[${meta.pid}]`;
+    meta.program = 'kernel';
+    return `${task}: ${rest}`;
+  }
   return meta.program === 'kernel' ? rest.replace(kernelPrefix, '') : rest;
 }
 

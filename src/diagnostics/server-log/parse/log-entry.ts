@@ -31,6 +31,8 @@ export type OtherEntry = BaseEntry & {
   readonly isUnconfirmed?: true | undefined;
   /** Epoch ms. */
   readonly at?: number | undefined;
+  /** Set for a line of the kernel if its log does not show the time zone. */
+  readonly isZoneAssumed?: boolean | undefined;
 };
 
 /** A line that looks like etcd's but could not be parsed. */
@@ -60,6 +62,17 @@ export type LogLine = {
   /** The name of the file, if the text has no log format, as in a ticket or a terminal. */
   readonly quotedIn?: string | undefined;
 };
+
+/** What the kernel or a supervisor reports about etcd's process. */
+export type HostLine = LogLine &
+  Pick<OtherEntry, 'isZoneAssumed'> & {
+    /** `disk` is an error of the kernel that does not name etcd. `failure` and `stop` come from a supervisor. */
+    readonly report: 'kernel' | 'disk' | 'failure' | 'stop';
+    /** `NAMESPACE/NAME`, where the namespace can be empty. */
+    readonly pod?: string | undefined;
+    /** Set if it repeats the previous line with one more detail. */
+    readonly isUpdate?: boolean | undefined;
+  };
 
 /** Parses the first timestamp to epoch ms. Assumes the local zone and the last twelve months where unspecified. */
 export function parseLogTime(text: string, now = Date.now()): number | undefined {

@@ -29,6 +29,14 @@ export function classifyProgram(rawName: string): LogProgram {
   return { name, kind: programKinds.find(([regex]) => regex.test(name.toLowerCase()))?.[1] ?? 'unknown' };
 }
 
+/** Units whose main process is etcd or embeds it. Excludes units such as `etcd-backup` and `etcdoc`. */
+export const etcdUnit =
+  /^(?:(?!(?:backup|restore|snapshot|defrag|wait|check|init)[-_])(?:[a-z\d]{1,30}[-_])?etcd(?:[-_](?:member|events|main|server|node|cluster|container))?(?:[-_]?\d+|@.+)?|k3s|k0scontroller|microshift-etcd|snap\.(?:etcd|k8s)\.etcd|snap\.microk8s\.daemon-etcd)$/;
+
+/** Accepts `NAME` or `NAMESPACE/NAME`. A static pod ends with the name of its node, which can be `etcd-1`. */
+export const isEtcdPod = (pod: string): boolean =>
+  classifyProgram(pod).kind === 'etcd' && !/(?:^|\/)(?:kube|cloud)-[^/]*$|-guard-/.test(pod);
+
 /** Matches `etcd.log` and `kube-system_etcd-cp-1_0a/etcd/0.log`, but not `etcd-backup.log` or `etcd-bundle/x.log`. */
 export const isNamedAfterEtcd = (path: string): boolean => classifyProgram(getLogName(path)).kind === 'etcd';
 

@@ -20,6 +20,8 @@ export type TimeResolver = {
   readonly readJournalHeader: (text: string) => void;
   /** Returns epoch ms, and must be called in line order. Assumptions are noted only for relevant lines. */
   readonly resolve: (timestamps: LineTimestamps, isRelevant: boolean) => number | undefined;
+  /** Whether the lines so far show the time zone of their envelopes. */
+  readonly hasZone: () => boolean;
   readonly notes: () => readonly string[];
 };
 
@@ -112,6 +114,7 @@ export function createTimeResolver({ changedAt, isLocal }: LogOrigin): TimeResol
       if (inner === undefined) return outer && applyZone(applyYear(outer, isRelevant), learned.outer, isRelevant);
       return applyInnerZone(applyYear(inner, isRelevant), shift, isRelevant);
     },
+    hasZone: () => learned.outer !== undefined,
     notes: () => [...notes.values()],
   };
 }

@@ -33,6 +33,8 @@ export type LogPattern = {
   readonly isMeasured?: true | undefined;
   /** The metric whose usual rate shows how many of these lines are normal. */
   readonly countedBy?: MetricId | undefined;
+  /** The kernel or a supervisor reports it, and no later line of etcd shows that it is over. */
+  readonly isFromHost?: true | undefined;
   /** Matches what no other pattern does. Each distinct message gets its own row, without advice. */
   readonly isFallback?: true | undefined;
 };
