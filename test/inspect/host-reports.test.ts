@@ -40,6 +40,9 @@ const failures = [
   `audit[640]: AVC ${denial}0`,
   'systemd[1]: Dependency failed for etcd.service - etcd',
   'systemd[1]: Failed to start Etcd Server.',
+  'setroubleshoot[9]: SELinux is preventing /usr/bin/etcd from write access on the directory wal.',
+  'audit[1]: SERVICE_STOP pid=1 msg=unit=etcd comm="systemd" terminal=? res=failed',
+  'kubelet[9]: "Unable to do something new" pod="kube-system/etcd-cp-1"',
   'systemd[1]: Stopped etcd key-value store.',
   'systemd[1]: etcd.service: Failed to spawn executor: Cannot allocate memory',
   'systemd-coredump[9]: Process 640 (etcd) of user 0 dumped core',
@@ -64,6 +67,7 @@ const routine = [
   'kubelet[9]: "Failed to get status for pod" pod="kube-system/etcd-cp-1" err="connection refused"',
   ...['shop/etcd-0', 'kube-system/etcd-backup-1', 'kube-system/kube-apiserver-etcd-1'].map(backOff),
   'systemd[1]: Stopped Daily backup for etcd.',
+  'audit[1]: SERVICE_START pid=1 msg=unit=etcd comm="systemd" terminal=? res=success',
   'sshd[9]: Failed password for invalid user etcd',
 ];
 

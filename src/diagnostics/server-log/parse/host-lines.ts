@@ -15,6 +15,8 @@ export function createHostLineReader(path: string): (entry: OtherEntry) => HostL
     if (program === 'kernel' && !text.includes('[talos]')) return readKernelLine(entry);
     const status = program === undefined && at === undefined ? readStatus(text) : undefined;
     if (status !== undefined || !/[Ee]tcd/.test(text)) return status;
+    if (program === 'setroubleshoot' && /is preventing (?:\S*\/)?etcd /.test(text))
+      return toHostLine(entry, 'kernel', program);
     const supervisor = findSupervisor(text, program ?? fileWriter);
     if (supervisor !== undefined) return readSupervisorLine(entry, supervisor);
     // Without a prefix, only its wording shows that a line is the kernel's.
@@ -56,13 +58,13 @@ const kubeletHeader = /^[IWE]\d{4} [\d:. ]{8,30}(?:prober|pod_workers|kubelet|ku
 function findSupervisor(text: string, writer: string): string | undefined {
   if (supervisors.test(writer)) return writer;
   if (text.includes('service[etcd]')) return 'Talos';
+  // systemd also writes the results of its units to the audit log.
+  if (text.includes(' comm="systemd"')) return 'systemd';
   // The etcd of K3s or k0s is not a pod.
   return kubeletHeader.test(text) && classifyProgram(writer).kind !== 'embedding' ? 'kubelet' : undefined;
 }
 
 /** A supervisor also fails at bookkeeping, such as statistics and status updates, while etcd is healthy. */
-const processTopic =
-  /probe|health|syncing pod|start|create ?container|sandbox|pull|mount|admit|manifest|dependency|failed state|control process|\.service: /i;
 const bookkeeping =
   /mirror pod|status for pod|(?:write|rejected) event|devices\.list|(?:control |attach to c)group|invocation ID|\bstats\b|\/api\/v1\/|unmount|ignoring/i;
 const killed =
@@ -71,7 +73,7 @@ const stopped = /^Stopp(?:ing|ed) |Killing container|container died|\]\((?:Stopp
 
 function readSupervisorLine(entry: OtherEntry, supervisor: string): HostLine | undefined {
   const text = entry.text.slice(Math.max(0, entry.text.indexOf('service[etcd]')));
-  const isFailure = killed.test(text) || (processTopic.test(text) && reportsFailure(text));
+  const isFailure = killed.test(text) || reportsFailure(text);
   if (!(isFailure || stopped.test(text)) || bookkeeping.test(text)) return undefined;
   const pod = findPod(text);
   const isEtcd = pod === undefined ? namesEtcdProcess(text) : isEtcdPod(pod);
@@ -95,7 +97,7 @@ function findPod(text: string): string | undefined {
 
 /** etcd as the name of a process, container, image, manifest or mount point. */
 const etcdObject =
-  /(?:[(["]|[Nn]ame[:=]|exited: )etcd[\])"\\, ]|[/-]etcd(?::v?\d|\.yaml|\.mount)|\/etcd(?:\/start|\.?$)/;
+  /(?:[(["]|[Nn]ame[:=]|unit=|exited: )etcd[\])"\\, ]|[/-]etcd(?::v?\d|\.yaml|\.mount)|\/etcd(?:\/start|\.?$)/;
 /** Older releases of systemd name a unit only by its description, and "etcd backup" is another unit. */
 const etcdDescription = /(?:to start|failed for|Stopping|Stopped) etcd(?: server| service|.{0,30} store)?\.+$/i;
 

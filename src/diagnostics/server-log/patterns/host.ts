@@ -24,7 +24,7 @@ export const kernelDiskPattern: LogPattern = defineKernelPattern(
 
 export const kernelDenialPattern: LogPattern = defineKernelPattern(
   'denied by a security policy',
-  /avc: +denied|apparmor="DENIED"/,
+  /avc: +denied|apparmor="DENIED"|SELinux is preventing/,
   "Check the SELinux labels or the AppArmor profile for etcd's files and ports.",
 );
 

@@ -1,3 +1,4 @@
+import { ownServerName } from '../../../collector/transport/server-name.ts';
 import { parseDuration } from '../../../util/duration.ts';
 import { getMessageWithError } from '../format-line.ts';
 import type { LogLine } from '../parse/log-entry.ts';
@@ -13,6 +14,8 @@ export function matchLogPattern(line: LogLine): LogPattern | undefined {
   // Debug lines are harmless and include every request, so only slow requests are kept.
   if (level === 'debug' && parseSlowRequest(line) === undefined) return undefined;
   if (message === 'request stats' && maintenanceCall.test(fields['response type'] ?? '')) return undefined;
+  // etcd 3.4 has the server name of a rejected connection in the message.
+  if (fields['server-name'] === ownServerName || message.includes(ownServerName)) return undefined;
   let text = message;
   if (fields.alarm) text += ` ${fields.alarm}`;
   if (fields.reason) text += ` ${fields.reason}`;

@@ -1,4 +1,4 @@
-import { formatBytes, formatDuration, formatInteger, formatRatio, joinLabels, plural } from '../../../util/format.ts';
+import { formatBytes, formatDuration, formatRatio, joinLabels, plural } from '../../../util/format.ts';
 import { quoteShellArg } from '../../../util/strings.ts';
 import { listChecksTagged } from '../../checks/checks.ts';
 import type { CheckId } from '../../core/check-id.ts';
@@ -187,9 +187,8 @@ export const noCompaction: CauseDefinition = {
   chart: 'database',
   find: (context) => {
     const support = getFindings(context, ['compaction-stalled']);
-    const { revision, compactRevision, members } = context.view;
+    const { members } = context.view;
     if (support.length === 0) return [];
-    const retained = revision === undefined ? undefined : Number(revision) - (compactRevision ?? 0);
     const growth = findMaxReading(members, 'dbGrowthBytesPerSecond');
     return {
       confidence: 'high',
@@ -200,7 +199,6 @@ export const noCompaction: CauseDefinition = {
       consequences: ['growth-forecast', 'db-size'],
       evidence: [
         support[0]?.text,
-        retained !== undefined && `${formatInteger(retained)} revisions retained`,
         growth !== undefined && growth.value > 0 && describeReading(growth.member, 'dbGrowthBytesPerSecond'),
       ],
       steps: [
