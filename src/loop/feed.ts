@@ -1,5 +1,4 @@
 import type { PollerOptions } from '../collector/poll/poller.ts';
-import type { ReplayOptions } from '../collector/recording/replay.ts';
 import type { Connection } from '../collector/transport/connection.ts';
 import type { ClusterSample, Source } from '../model/sample/sample.ts';
 import { runDeferredReads } from '../system/guarded-fs/deferred-fs.ts';
@@ -10,8 +9,7 @@ export type Feed = {
   readonly source: Source;
   readonly setInterval: (seconds: number) => void;
   readonly sampleNow: () => void;
-  /** Only for a replay: the speed as a multiple of real time. */
-  readonly setSpeed?: ((speed: number) => void) | undefined;
+  readonly isReplay?: boolean;
   readonly close: () => void;
 };
 
@@ -82,17 +80,18 @@ export const createStatusFeed = (connect: Connect): OpenFeed =>
 /** Even a member on a busy machine responds within this time. */
 export const maxResponseMs = 2000;
 
+/** A file is read as fast as possible. */
 export const createReplayFeed =
-  (recording: string | Source, options: ReplayOptions): OpenFeed =>
+  (recording: string | Source, close: () => void = () => {}): OpenFeed =>
   async () => {
-    const { createReplay } = await import('../collector/recording/replay.ts');
-    const replay = createReplay(recording, options);
+    const { readSamples } = await import('../collector/recording/read-samples.ts');
+    const replay = typeof recording === 'string' ? readSamples(recording) : recording;
     return {
       source: { [Symbol.asyncIterator]: () => readWithUsageErrors(replay) },
       setInterval: () => {},
       sampleNow: () => {},
-      setSpeed: replay.setSpeed,
-      close: replay.close,
+      isReplay: true,
+      close,
     };
   };
 

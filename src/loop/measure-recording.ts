@@ -43,7 +43,7 @@ async function replay(path: string, options: ReplayOptions, checkedMs: number | 
     }
   };
   let samples = 0;
-  for await (const sample of (await createReplayFeed(path, { speed: Number.POSITIVE_INFINITY })()).source) {
+  for await (const sample of (await createReplayFeed(path)()).source) {
     if (sample.at > (options.until ?? Number.POSITIVE_INFINITY)) {
       if (samples > 0) break;
       throw new UsageError('--at', `the recording starts at ${formatIsoTime(sample.at)}`, 'choose a later time');

@@ -29,7 +29,6 @@ export function createSession({ monitor, open, getRecorder, onError }: SessionOp
   let queued: ((feed: Feed) => void)[] = [];
   let marks: Mark[] = [];
   let problem: string | undefined;
-  let ended = false;
   let monitoring: Disposable | undefined;
 
   const notify = () => Promise.all([...listeners].map((listener) => listener()));
@@ -41,7 +40,7 @@ export function createSession({ monitor, open, getRecorder, onError }: SessionOp
   const record = async (sample: ClusterSample) => {
     getRecorder?.()?.write(sample);
     // A replay can wait for the disk, and so loses no sample.
-    if (feed?.setSpeed !== undefined) await getRecorder?.()?.flush?.();
+    if (feed?.isReplay) await getRecorder?.()?.flush?.();
   };
   const steps = [
     { name: 'recording', run: record },
@@ -69,11 +68,9 @@ export function createSession({ monitor, open, getRecorder, onError }: SessionOp
       for (const command of queued) command(opened);
       queued = [];
       const source = { [Symbol.asyncIterator]: () => withMarks(opened.source) };
-      const isReplay = opened.setSpeed !== undefined;
+      const { isReplay } = opened;
       const options = { steps, onError: fail, signal: stopping.signal, retryMs: isReplay ? undefined : retryMs };
       await runLoop(source, options).finally(() => monitoring?.[Symbol.dispose]());
-      ended = !stopping.signal.aborted;
-      void notify();
     },
     stop: () => {
       stopping.abort();
@@ -91,7 +88,6 @@ export function createSession({ monitor, open, getRecorder, onError }: SessionOp
       if (feed) command(feed);
       else queued.push(command);
     },
-    ended: () => ended,
     /** The step that has failed since the last sample arrived, if any. */
     problem: () => problem,
   };

@@ -2,7 +2,7 @@ import { formatActionSummary } from '../model/actions/outcome.ts';
 import type { AskUser, ConsentPrompt } from '../model/core/consent.ts';
 import { errorMessage } from '../text/errors.ts';
 import { formatSpeed } from './header/freshness.ts';
-import type { Host } from './host.ts';
+import type { Host, Playback } from './host.ts';
 import { getViewSnippet } from './overlays/settings.ts';
 import type { UiAction } from './reduce/action.ts';
 import { parseTypedInterval } from './reduce/prompt.ts';
@@ -27,8 +27,7 @@ export function performEffects(
   host: Host,
   tools: ScreenTools,
 ): void {
-  if (host.mode === 'replay' && (before.paused === undefined) !== (after.paused === undefined))
-    host.setPaused?.(after.paused !== undefined);
+  if (host.playback) controlPlayback(action, before, after, host.playback);
   if (action.kind === 'quit' || action.kind === 'repaint' || action.kind === 'suspend') tools[action.kind]();
   else if (action.kind === 'sampleNow') host.sampleNow();
   else if (action.kind === 'interval') {
@@ -42,6 +41,13 @@ export function performEffects(
     notifyResult(host.copy(getOverlaySnippet(after, host)?.join('\n') ?? tools.renderText()), tools);
   else if (action.kind === 'record') notifyResult(host.toggleRecording(), tools);
   else if (action.kind === 'report') writeReport(host, tools);
+}
+
+function controlPlayback({ kind }: UiAction, before: UiState, after: UiState, playback: Playback): void {
+  if (after.jumpRequest && after.jumpRequest !== before.jumpRequest) playback.jump(after.jumpRequest);
+  if (after.paused === before.paused) return;
+  if (after.paused !== undefined) playback.pauseAt(after.paused);
+  else playback.resume(kind === 'live' || kind === 'end' ? 'playhead' : 'shown');
 }
 
 function getOverlaySnippet(state: UiState, host: Host): readonly string[] | undefined {
@@ -61,7 +67,7 @@ function pickNextStep(steps: readonly number[], current: number, by: 1 | -1): nu
 
 function changeSpeed(host: Host, by: 1 | -1, tools: ScreenTools): void {
   const speed = pickNextStep(speedSteps, host.replay?.speed ?? 1, by);
-  host.setSpeed?.(speed);
+  host.playback?.setSpeed(speed);
   tools.notify(`speed x${formatSpeed(speed)}`, 'ok');
 }
 

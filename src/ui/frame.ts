@@ -27,7 +27,7 @@ export function buildFrame(host: Host, state: UiState, terminal: Display, column
   const facts: FrameFacts = {
     mode: host.mode,
     paused: pausedSample !== undefined,
-    newestAt: monitor.latest?.at ?? 0,
+    newestAt: (monitor.momentAt(monitor.newest) ?? monitor.latest)?.at ?? 0,
     now: host.now(),
     intervalSeconds: host.intervalSeconds,
     recordingBytes: host.recording?.bytes,

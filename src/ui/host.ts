@@ -5,6 +5,7 @@ import type { Message } from '../model/core/message.ts';
 import type { ActionId, ColorChoice, GlyphChoice } from '../model/core/option-values.ts';
 import type { MetricPages } from '../model/metrics/families.ts';
 import type { Monitor } from '../model/monitor.ts';
+import type { JumpTime } from './state.ts';
 
 /** The screen's interface to the program, which does all its I/O. Promises resolve to a message for the status line. */
 export type Host = {
@@ -47,11 +48,9 @@ export type Host = {
   ): AsyncIterable<ActionEvent>;
   /** Leaves raw mode and stops the process until SIGCONT. Undefined without job control. */
   readonly suspend?: ((repaint: () => void) => void) | undefined;
-  /** Replay only: sets the speed as a multiple of real time. */
-  setSpeed?(speed: number): void;
-  /** Replay only: pauses or resumes playback. */
-  setPaused?(isPaused: boolean): void;
-  /** Replay only: the requested speed, whether the recording has ended, and the time of `--at` until it is reached. */
+  /** Replay only. */
+  readonly playback?: Playback | undefined;
+  /** Replay only: the requested speed, whether the recording has ended, and the progress of a seek. */
   readonly replay?:
     | { readonly speed: number; readonly ended: boolean; readonly seek?: SeekProgress | undefined }
     | undefined;
@@ -63,7 +62,24 @@ export type Host = {
     | undefined;
 };
 
-/** The progress of a replay toward `--at`. */
+/** The controls of a replay. They can reach samples that are not in the monitor. */
+export type Playback = {
+  /** The screen follows this value, because only the replay knows where a seek ends. */
+  readonly paused: number | undefined;
+  /** The number of the recording's last sample, or Infinity until that is loaded. */
+  readonly last: number;
+  /** Sets the speed as a multiple of real time. */
+  setSpeed(speed: number): void;
+  pauseAt(number: number): void;
+  /** Pauses, and then seeks to the time if the recording has it. */
+  jump(time: JumpTime): void;
+  /** Plays on from the paused sample, or from where the replay was before it was rewound. */
+  resume(from: 'shown' | 'playhead'): void;
+  /** Returns why a seek missed its target, once. */
+  takeMessage(): string | undefined;
+};
+
+/** The progress of a replay toward a distant sample. */
 export type SeekProgress = {
   /** Wall-clock time in ms. */
   readonly targetAt: number;

@@ -11,7 +11,7 @@ import { listSortColumns } from './members/columns.ts';
 import type { Background, Display } from './pane.ts';
 import type { ReducerContext, UiAction } from './reduce/action.ts';
 import { reduce } from './reduce/reduce.ts';
-import { getOpenPrompt, type UiState } from './state.ts';
+import { getOpenPrompt, type UiState, withMessage } from './state.ts';
 
 /** The screen's store: state, key handling and effects. A renderer subscribes to it and reads `frame()`. */
 export type Screen = ReturnType<typeof createScreen>;
@@ -34,7 +34,17 @@ export function createScreen(host: Host, options: ScreenOptions) {
     version += 1;
     for (const listener of listeners) listener();
   };
-  const unsubscribe = host.subscribe(emitChange);
+  const followPlayback = () => {
+    if (!host.playback) return;
+    const message = host.playback.takeMessage();
+    state = { ...state, paused: host.playback.paused };
+    if (message !== undefined) state = withMessage(state, message, 'warning');
+  };
+  followPlayback();
+  const unsubscribe = host.subscribe(() => {
+    followPlayback();
+    emitChange();
+  });
 
   // Clamp the scroll position to the rows actually shown, so that the next key has a visible effect.
   const onScrolled: Frame['onScrolled'] = (target, first) => {
@@ -173,16 +183,18 @@ const listFramePanes = ({ needs, state, columns, rows }: Frame) =>
   listVisiblePanes(computeLayout(columns, rows, needs, { ...state, overlay: { kind: 'none' } }), state);
 
 function toReducerContext(frame: Frame): ReducerContext {
-  const { view, state, facts, display, columns, rows, host } = frame;
-  const { monitor } = host;
+  const { view, state, display, columns, rows, host } = frame;
+  const { monitor, playback } = host;
+  const { oldest, newest } = monitor;
   return {
     view,
     hasProblem: frame.diagnosis.badge.level !== 'ok',
-    oldest: monitor.oldest,
-    newest: monitor.newest,
-    oldestAt: monitor.sampleAt(monitor.oldest)?.at ?? 0,
-    newestAt: facts.newestAt,
-    numberAt: monitor.numberAt,
+    oldest,
+    newest,
+    isReplay: playback !== undefined,
+    reach: playback ? { first: 0, last: playback.last } : { first: oldest, last: newest },
+    listTimes: () =>
+      Array.from({ length: newest - oldest + 1 }, (_, index) => monitor.momentAt(oldest + index)?.at ?? []).flat(),
     visiblePanes: listFramePanes(frame),
     sortColumns: view ? listSortColumns(view, columns, state.columns, display) : ['name'],
     pageRows: Math.max(1, rows - 4),

@@ -14,6 +14,8 @@ export type PaneId = (typeof paneIds)[number];
 export type UiState = {
   /** The number of the sample shown while paused. Undefined while live. */
   readonly paused?: number | undefined;
+  /** The latest time that a replay was asked to find. */
+  readonly jumpRequest?: JumpTime | undefined;
   readonly focus: PaneId;
   readonly hidden: readonly PaneId[];
   readonly zoomed: boolean;
@@ -48,6 +50,9 @@ export type UiState = {
   /** Feedback that replaces the footer until the next key. */
   readonly message?: { readonly text: string; readonly tone: 'ok' | 'warning' | 'critical' } | undefined;
 };
+
+/** A moment (epoch ms) or a UTC time of day. `text` names it in messages. */
+export type JumpTime = { readonly text: string } & ({ readonly at: number } | { readonly msOfDay: number });
 
 /** `name` keeps the view's own order. */
 export type SortColumn = 'name' | 'health' | 'role' | 'id' | 'version' | 'age' | AnyMetricId;

@@ -91,7 +91,7 @@ describe('the screen', () => {
   });
   const recording = { get: async () => createRecordingSwitch(undefined), current: undefined };
   const options = { session, monitor, endpoints: [], intervalSeconds: 2, recording, actionsDisabledReason: undefined };
-  const host = createScreenHost({ ...options, mode: 'live', speed: 1, connect: undefined, config: undefined });
+  const host = createScreenHost({ ...options, connect: undefined, config: undefined });
 
   test('exports the sample as a recording, along with the screen contents', async () => {
     expect(await host.writeSample(0, 'screen')).toBe('there is no sample to write yet');

@@ -1,8 +1,10 @@
 import { describe, expect, test } from 'vitest';
+import type { Moment } from '../../src/model/history/moment.ts';
 import { selectFreshness } from '../../src/ui/header/freshness.ts';
 import { parseKeyNames } from '../../src/ui/keys/terminal-input.ts';
-import { parseJumpTime } from '../../src/ui/reduce/navigation.ts';
+import { locateTime, parseJumpTime } from '../../src/ui/reduce/jump.ts';
 import { makeClusterView, makeMemberView, viewTimeMs } from '../model/views.ts';
+import { makeFakeMonitor } from './fake-monitor.ts';
 import { makeScreen, pastViews, slowDiskView } from './make-screen.ts';
 import { scenarios } from './scenarios.ts';
 
@@ -25,26 +27,50 @@ describe('time', () => {
   });
 
   test('b jumps to a time of day or some time back', () => {
-    const { press } = makeScreen();
+    const momentAt = (number: number) => ({ at: pastViews[number]?.at }) as Moment;
+    const { press } = makeScreen({ monitor: { ...makeFakeMonitor(pastViews), momentAt } });
     expect(press('b', ...'-20s', 'enter').paused).toBe(19);
     expect(press('b', ...'14:02', 'enter').paused).toBe(23);
     const state = press('b', ...'noon', 'enter');
     expect(state.message?.text).toBe('invalid time "noon"; use 14:01 or -5m');
     expect(state.paused).toBe(23);
+    for (const time of ['14:03', '14:00', '-5m', '+1m'])
+      expect(press('b', ...time, 'enter')).toMatchObject({
+        paused: 23,
+        message: { text: `${time} is outside the history (2026-11-21 14:01:13 to 14:02:11 UTC)` },
+      });
+    expect(press('b', ...'-20s', 'enter').paused).toBe(19);
     expect(press('L').paused).toBeUndefined();
   });
 
   test.each([
-    ['14:01', viewTimeMs - 71_000],
-    ['14:01:30', viewTimeMs - 41_000],
-    ['23:00', Date.UTC(2026, 10, 20, 23)],
+    ['+5m', viewTimeMs + 300_000],
     ['-5m', viewTimeMs - 300_000],
     ['-1.5h', viewTimeMs - 5_400_000],
     ['-90', viewTimeMs - 90_000],
     ['25:00', undefined],
     ['', undefined],
   ])('parses the jump time %s', (text, expected) => {
-    expect(parseJumpTime(text, viewTimeMs)).toBe(expected);
+    expect(parseJumpTime(text, viewTimeMs)).toEqual(expected && { text, at: expected });
+  });
+
+  test.each([
+    ['after midnight', '00:00', [-4, -2, 0.5, 2], 0, { index: 2 }],
+    ['before midnight', '23:59:58', [-4, -2, 0.5, 2], 3, { index: 1 }],
+    ['in the last second', '00:00:02', [0, 2], 0, { index: 1 }],
+    ['on the nearest day', '00:00:02', [0, 2, 4, 86_400, 86_402], 3, { index: 4 }],
+    ['after the clock went back', '00:00:02', [100, 102, 0, 2, 4], 0, { index: 3 }],
+    [
+      'in a gap',
+      '00:01',
+      [0, 2, 300],
+      0,
+      { index: 1, problem: 'the recording has no sample from 1970-01-01 00:00:02 to 00:05:00 UTC' },
+    ],
+  ])('finds a time %s', (_, text, seconds, shown, expected) => {
+    const time = parseJumpTime(text, 0);
+    const times = seconds.map((second) => second * 1000);
+    expect(time && locateTime(time, times, shown, 'recording')).toEqual(expected);
   });
 
   test('the interval can be stepped through presets or typed', () => {
@@ -61,19 +87,11 @@ describe('time', () => {
     expect(asked).toEqual([]);
   });
 
-  test('a replay can speed up, slow down and pause, and shows its speed and end', () => {
-    const asked: string[] = [];
+  test('a replay shows its speed and end', () => {
     const replay = { speed: 5, ended: false };
-    const { press, screen } = makeScreen({
-      mode: 'replay',
-      replay,
-      setSpeed: (speed) => asked.push(`speed ${speed}`),
-      setPaused: (still) => asked.push(still ? 'hold' : 'go on'),
-    });
+    const { press, screen } = makeScreen({ mode: 'replay', replay });
     const word = () => selectFreshness(pastViews[0] ?? slowDiskView, screen.frame().facts).state[0]?.text;
     expect(word()).toBe('replay x5');
-    press('+', '-', 'space', '[', 'space');
-    expect(asked).toEqual(['speed 10', 'speed 2', 'hold', 'go on']);
     replay.speed = 0;
     press('x');
     expect(word()).toBe('replay paused');

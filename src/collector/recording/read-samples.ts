@@ -2,6 +2,7 @@ import type { MetricSet, PageShape } from '../../model/sample/metric-set.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
 import type { InputFile } from '../../system/input/input-files.ts';
 import { plural } from '../../util/format.ts';
+import { tryParseJson } from '../../util/json.ts';
 import { dayMs } from '../../util/time.ts';
 import { internPageShape } from '../metrics/parse-metrics.ts';
 import {
@@ -33,20 +34,36 @@ export async function* readSamples(path: string, skip?: SkipLine): AsyncGenerato
 
 type SkipLine = (text: string) => boolean;
 
+/** Reads one recording from its start. */
+export type ReadRecording = (skip?: SkipLine) => AsyncGenerator<ClusterSample, void>;
+
+const sampleTimePattern = /^\{"sample":\{"at":(\d+),/;
+
+/** Returns the time of each sample (wall ms). Only lines that another program has reformatted are parsed. */
+export async function readSampleTimes(read: ReadRecording): Promise<number[]> {
+  const times: number[] = [];
+  await read((text) => {
+    const at = Number(sampleTimePattern.exec(text)?.[1] ?? Object(tryParseJson(text)).sample?.at);
+    if (Number.isFinite(at)) times.push(at);
+    return true;
+  }).next();
+  return times;
+}
+
 /** Yields the samples from about `from` (wall ms), with their positions. Earlier ones are counted but not parsed. */
 export async function* readSamplesFrom(
-  path: string,
+  read: ReadRecording,
   from: number,
 ): AsyncGenerator<{ readonly number: number; readonly sample: ClusterSample }, void> {
   let number = 0;
   let hasStarted = false;
   const skip: SkipLine = (text) => {
     if (hasStarted || text.startsWith('{"shape"') || text.startsWith('{"etcdoc"')) return false;
-    hasStarted = !(Number(/^\{"sample":\{"at":(\d+),/.exec(text)?.[1]) < from);
+    hasStarted = !(Number(sampleTimePattern.exec(text)?.[1]) < from);
     if (!hasStarted) number += 1;
     return !hasStarted;
   };
-  for await (const sample of readSamples(path, skip)) yield { number: number++, sample };
+  for await (const sample of read(skip)) yield { number: number++, sample };
 }
 
 const addNotice = (sample: ClusterSample, notice: string): ClusterSample => ({

@@ -24,11 +24,12 @@ const requireSample: KeyGuard = (_, __, { newest }) => (newest < 0 ? 'there is n
 
 const requireOlder: KeyGuard = (state, host, context) =>
   requireSample(state, host, context) ??
-  ((state.paused ?? context.newest) <= context.oldest ? 'this is the oldest sample' : undefined);
-const requireNewer: KeyGuard = ({ paused }, _, { newest }) =>
-  paused === undefined || paused >= newest ? 'this is the newest sample' : undefined;
+  ((state.paused ?? context.newest) <= context.reach.first ? 'this is the oldest sample' : undefined);
+const requireNewer: KeyGuard = ({ paused }, _, { newest, reach }) =>
+  (paused ?? newest) >= reach.last ? 'this is the newest sample' : undefined;
 const requireLive: KeyGuard = (_, { mode }) => (mode === 'replay' ? 'not available in replay' : undefined);
-const requireUnfinished: KeyGuard = (_, { replay }) => (replay?.ended ? 'the recording has ended' : undefined);
+const requireUnfinished: KeyGuard = ({ paused }, { replay }) =>
+  replay?.ended && paused === undefined ? 'the recording has ended' : undefined;
 
 const requireFilter: KeyGuard = ({ filter }) => (filter === '' ? 'no filter is set; press / to set one' : undefined);
 
@@ -100,7 +101,7 @@ const timeKeys: readonly KeyBinding[] = [
   {
     keys: ['b'],
     summary: 'jump to a time',
-    help: 'jump to a time: 14:01, 14:01:30, -5m',
+    help: 'jump to a time: 14:01, 14:01:30, -5m, +5m',
     action: openPrompt('jump'),
     guard: requireSample,
   },

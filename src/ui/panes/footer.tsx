@@ -37,6 +37,12 @@ export function selectFooter(frame: Frame): FooterProps {
   }
   if (host.problem !== undefined && frame.view)
     return { area, message: { text: host.problem, tone: 'warning' }, keys: [['?', 'help']] };
+  const seek = host.replay?.seek;
+  // The header shows this progress only while the replay is not paused.
+  if (seek?.hasPreview && state.paused !== undefined) {
+    const text = `loading history ${Math.floor(100 * seek.fraction)}%; earlier events are still missing`;
+    return { area, message: { text, tone: 'accent' }, keys: [quit] };
+  }
   return { area, keys: listKeys(frame) };
 }
 

@@ -52,11 +52,11 @@ export type ReducerContext = {
   readonly hasProblem: boolean;
   readonly oldest: number;
   readonly newest: number;
-  /** The times of the oldest and newest samples (epoch ms). A typed time is relative to the newest. */
-  readonly oldestAt: number;
-  readonly newestAt: number;
-  /** Returns the number of the last sample at or before a time. */
-  readonly numberAt: (at: number) => number;
+  readonly isReplay: boolean;
+  /** The samples that a step can reach. In a replay, they extend beyond the history. */
+  readonly reach: { readonly first: number; readonly last: number };
+  /** Returns the time of each sample in the history (epoch ms). */
+  readonly listTimes: () => readonly number[];
   /** In Tab order. */
   readonly visiblePanes: readonly PaneId[];
   /** The visible columns from left to right, which `s` cycles through. */

@@ -4,6 +4,7 @@ import { type LogOverlay, type MetricsOverlay, type UiState, withMessage } from 
 import { listFamilyRows } from '../widgets/family-list.ts';
 import { findSelectedEntry, type LogRow, listLogRows } from '../widgets/timeline-list.ts';
 import type { ReducerContext, Reducers } from './action.ts';
+import { jumpTo } from './jump.ts';
 
 type CursorStep = (index: number, count: number) => number;
 
@@ -19,9 +20,7 @@ export const logReducers: Reducers = {
     const row = getSelectedRow(state, context);
     if (row === undefined) return state;
     const { at } = row.event ?? row.entry;
-    if (at < context.oldestAt)
-      return withMessage(state, `b: ${formatClock(at)} is no longer in the history`, 'warning');
-    return { ...state, overlay: { kind: 'none' }, paused: context.numberAt(at) };
+    return jumpTo(state, { text: formatClock(at), at }, context);
   },
   filterLog: (state) => updateLog(state, { prompt: { kind: 'prompt', purpose: 'filter', text: '' } }),
 };

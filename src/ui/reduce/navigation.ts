@@ -1,5 +1,4 @@
 import { clamp } from '../../util/math.ts';
-import { parseTimeOfDay, resolveTimeOfDay } from '../../util/time.ts';
 import { listAllColumns } from '../members/columns.ts';
 import { findSelectedIndex, orderMembers } from '../members/order.ts';
 import { panes } from '../pane.ts';
@@ -28,9 +27,9 @@ export const navigationReducers: Reducers = {
 export const timeReducers: Reducers = {
   pause: (state, _, { newest }) => (state.paused === undefined ? { ...state, paused: newest } : resumeLive(state)),
   live: resumeLive,
-  step: (state, { samples }, { oldest, newest }) => ({
+  step: (state, { samples }, { reach, newest }) => ({
     ...state,
-    paused: clamp((state.paused ?? newest) + samples, oldest, newest),
+    paused: clamp((state.paused ?? newest) + samples, reach.first, reach.last),
   }),
 };
 
@@ -113,12 +112,4 @@ export const listPanesHiddenByDigit = ({ hidden, hiddenByConfig = hidden }: UiSt
 
 export function resumeLive({ paused: _, ...state }: UiState): UiState {
   return state;
-}
-
-/** Parses `-5m`, `14:01` or `14:01:30` (UTC, on the day of `now` or the day before) to epoch ms. */
-export function parseJumpTime(text: string, now: number): number | undefined {
-  const relative = /^-(\d+(?:\.\d+)?)\s*([smh]?)$/.exec(text.trim());
-  if (relative) return now - Number(relative[1]) * 1000 * ({ s: 1, m: 60, h: 3600 }[relative[2] ?? ''] ?? 1);
-  const msOfDay = parseTimeOfDay(text.trim());
-  return msOfDay === undefined ? undefined : resolveTimeOfDay(msOfDay, now);
 }

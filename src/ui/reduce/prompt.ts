@@ -1,7 +1,7 @@
 import { getOpenPrompt, type PromptState, type UiState, withMessage, withPrompt } from '../state.ts';
 import type { ReducerContext, Reducers } from './action.ts';
 import { updateBrowser } from './expandable-lists.ts';
-import { parseJumpTime } from './navigation.ts';
+import { jumpTo, parseJumpTime } from './jump.ts';
 
 const maxPromptLength = 200;
 const minIntervalSeconds = 0.5;
@@ -33,12 +33,12 @@ function submit(state: UiState, purpose: PromptState['purpose'], text: string, c
     case 'family':
       return updateBrowser(state, { filter: text });
     case 'jump': {
-      const at = parseJumpTime(text, context.newestAt);
+      // On a live screen, -5m means five minutes ago.
+      const shownAt = context.isReplay || text.startsWith('+') ? context.view?.at : undefined;
+      const time = parseJumpTime(text, shownAt ?? context.listTimes().at(-1) ?? 0);
       if (text === '') return withMessage(state, 'no time given', 'warning');
-      if (at === undefined) return withMessage(state, `invalid time "${text}"; use 14:01 or -5m`, 'warning');
-      // The screen's clock shows whole seconds, so include samples from anywhere within the typed second.
-      const withinSecond = text.startsWith('-') ? 0 : 999;
-      return { ...state, paused: Math.max(context.oldest, context.numberAt(at + withinSecond)) };
+      if (time === undefined) return withMessage(state, `invalid time "${text}"; use 14:01 or -5m`, 'warning');
+      return jumpTo(state, time, context);
     }
     case 'interval':
       if (parseTypedInterval(text) === undefined)

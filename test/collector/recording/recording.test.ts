@@ -16,7 +16,6 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { parseMetrics } from '../../../src/collector/metrics/parse-metrics.ts';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { openRecorder, type RecorderOptions } from '../../../src/collector/recording/recorder.ts';
-import { createReplay } from '../../../src/collector/recording/replay.ts';
 import { collectedFamilies } from '../../../src/model/metrics/registry.ts';
 import { createShape } from '../../../src/model/sample/metric-set.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
@@ -308,29 +307,6 @@ describe('a replay', () => {
     await expect(collectSamples(readSamples(join(directory, 'none')))).rejects.toThrow(
       /cannot read the recording .*: no such file/,
     );
-  });
-
-  test('honors the speed and emits samples before its start time immediately', async () => {
-    await record(...[0, 1, 2, 3].map(buildSample));
-    const started = performance.now();
-    const replay = createReplay(path, { at: buildSample(2).at, speed: 20 });
-    expect(await collectSamples(replay)).toHaveLength(4);
-    expect(performance.now() - started).toBeGreaterThan(90);
-    expect(await collectSamples(createReplay(path, { speed: Number.POSITIVE_INFINITY }))).toHaveLength(4);
-  });
-
-  test('pauses at speed 0 and resumes', async () => {
-    await record(...[0, 1000, 2000].map(buildSample));
-    const replay = createReplay(path, { speed: 0 });
-    const observed: number[] = [];
-    const reading = (async () => {
-      for await (const { mono } of replay) {
-        observed.push(mono);
-        if (observed.length === 1) setTimeout(() => replay.setSpeed(Number.POSITIVE_INFINITY), 50);
-      }
-    })();
-    await reading;
-    expect(observed).toHaveLength(3);
   });
 });
 

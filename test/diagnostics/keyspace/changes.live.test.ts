@@ -91,8 +91,6 @@ test('in top the second count is compared with the first', async () => {
     };
     const host = createScreenHost({
       ...options,
-      mode: 'live',
-      speed: 1,
       connect: async () => toLabConnection(cluster),
     });
     const count = async () => {

@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, test } from 'vitest';
-import { createReplay } from '../../../src/collector/recording/replay.ts';
+import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { assessDrains, summarizeSafeToStop } from '../../../src/model/maintenance/can-drain.ts';
 import { pickSuccessor } from '../../../src/model/maintenance/successor.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
@@ -216,9 +216,7 @@ test('line 2 does not suggest the member that just returned', () => {
 });
 
 test('a real Kubernetes recording, at each maintenance step', async () => {
-  const replay = createReplay('test/fixtures/kubernetes/node-maintenance.ndjson.gz', {
-    speed: Number.POSITIVE_INFINITY,
-  });
+  const replay = readSamples('test/fixtures/kubernetes/node-maintenance.ndjson.gz');
   const { views, lines } = await watchSamples(replay, 'screen');
   const moments = {
     '19:05:20': healthyStatus,

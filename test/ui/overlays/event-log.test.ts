@@ -39,9 +39,7 @@ test('b jumps to the time of the selected row', () => {
 });
 
 test('b reports when that time is no longer in history', () => {
-  expect(openEventLog({ monitor: { ...monitor, oldest: 50 } })('G', 'b')).toContain(
-    '19:03:45 is no longer in the history',
-  );
+  expect(openEventLog({ monitor: { ...monitor, oldest: 50 } })('G', 'b')).toContain('19:03:45 is outside the history');
 });
 
 test('stays open while typing a filter, which also matches individual events', () => {

@@ -132,7 +132,8 @@ test('Enter opens the selected writer even when light writers are hidden', () =>
   expect(view.writes?.writers.map(({ writer }) => writer)).toEqual(['often', 'rare']);
   const state: UiState = { ...initialState, focus: 'writers', writers: { sort: 'writes', inverted: true } };
   const context: ReducerContext = {
-    ...{ view, hasProblem: false, oldest: 0, newest: 30, newestAt: view.at, oldestAt: 0, numberAt: () => 30 },
+    ...{ view, hasProblem: false, oldest: 0, newest: 30, isReplay: false, listTimes: () => [] },
+    reach: { first: 0, last: 30 },
     ...{
       visiblePanes: ['members', 'writers'],
       sortColumns: [],

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { createReplay } from '../../../src/collector/recording/replay.ts';
+import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import type { ConnectionSettings } from '../../../src/model/commands/etcdctl.ts';
 import { createMonitor, type Monitor } from '../../../src/model/monitor.ts';
 import { renderScreenText } from '../../../src/ui/dashboard.tsx';
@@ -17,7 +17,7 @@ export async function replayUntil(
   names: Readonly<Record<string, string>> = {},
   connection?: ConnectionSettings,
 ): Promise<Monitor> {
-  const replay = createReplay(join(recordings, `${recording}.ndjson.gz`), { speed: Number.POSITIVE_INFINITY });
+  const replay = readSamples(join(recordings, `${recording}.ndjson.gz`));
   const monitor = createMonitor({ windowSeconds, connection, waitsForAlerts: true });
   let first: number | undefined;
   for await (const sample of replay) {

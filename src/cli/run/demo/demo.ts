@@ -8,6 +8,7 @@ import { cleanLines } from '../../../text/clean.ts';
 import { detectTerminal, type TerminalSetup } from '../../../ui/terminal.ts';
 import { print } from '../../process/standard-output.ts';
 import { createRecordingSwitch } from '../recording/recording-switch.ts';
+import { Player } from '../top/player.ts';
 import { createScreenHost } from '../top/screen-host.ts';
 import { demoReports, demoStartAt, getDemoCaption, getDemoPace, readDemoSamples } from './playback.ts';
 
@@ -24,10 +25,8 @@ export async function runDemoCommand(): Promise<number> {
     stdoutIsTerminal: process.stdout.isTTY === true,
     stdinIsTerminal: process.stdin.isTTY === true,
   });
-  const monitor = createMonitor(screenOptions);
-  const samples = readDemoSamples();
-  if (terminal.mode === 'screen') await playOnScreen(monitor, samples, terminal);
-  else await printReports(monitor, samples);
+  if (terminal.mode === 'screen') await playOnScreen(terminal);
+  else await printReports(createMonitor(screenOptions), readDemoSamples());
   await print(cleanLines(nextSteps));
   return 0;
 }
@@ -43,18 +42,24 @@ async function printReports(monitor: Monitor, samples: Samples): Promise<void> {
   }
 }
 
-async function playOnScreen(monitor: Monitor, samples: Samples, terminal: TerminalSetup): Promise<void> {
-  const [{ runScreen }] = await Promise.all([import('../../../ui/run.tsx'), advanceTo(demoStartAt, monitor, samples)]);
+async function playOnScreen(terminal: TerminalSetup): Promise<void> {
+  const player = new Player({
+    read: readDemoSamples,
+    canReread: true,
+    monitorOptions: screenOptions,
+    at: demoStartAt + 1,
+    speed: 1,
+    getPace: getDemoPace,
+  });
   const recording = await createRecordingSwitch(undefined);
-  const open = createReplayFeed(samples, { getPace: getDemoPace });
-  const session = createSession({ monitor, open, getRecorder: () => recording });
+  const open = createReplayFeed(player, () => player.close());
+  const session = createSession({ monitor: player.loadedMonitor, open, getRecorder: () => recording });
   const host = createScreenHost({
     session,
-    monitor,
-    mode: 'replay',
+    player,
+    monitor: player.shownMonitor,
     endpoints: [],
     intervalSeconds: defaultIntervalSeconds,
-    speed: 1,
     recording: {
       get: async () => recording,
       get current() {
@@ -65,7 +70,11 @@ async function playOnScreen(monitor: Monitor, samples: Samples, terminal: Termin
     actionsDisabledReason: undefined,
     getDemoCaption,
   });
-  const screen = runScreen(host, { ...terminal, alternateScreen: true });
+  // The first frame already has its charts.
+  const started = new Promise<void>((resolve) => player.subscribe(() => player.status.seek ?? resolve()));
+  const screen = Promise.all([import('../../../ui/run.tsx'), started]).then(([{ runScreen }]) =>
+    runScreen(host, { ...terminal, alternateScreen: true }),
+  );
   try {
     // The screen stays open after the recording has ended.
     await Promise.all([screen.finally(session.stop), session.run()]);

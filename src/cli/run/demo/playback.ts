@@ -1,8 +1,7 @@
 import { Readable } from 'node:stream';
 import { brotliDecompressSync } from 'node:zlib';
-import { readFileSamples } from '../../../collector/recording/read-samples.ts';
+import { type ReadRecording, readFileSamples } from '../../../collector/recording/read-samples.ts';
 import type { Message } from '../../../model/core/message.ts';
-import type { ClusterSample } from '../../../model/sample/sample.ts';
 import recording from './recording.json' with { type: 'json' };
 
 // `npm run recordings -- demo` writes recording.json: the samples, and the times of those at which something happened.
@@ -86,7 +85,7 @@ const endCaption: Message = {
 };
 
 export function getDemoCaption(at: number): Message | undefined {
-  return at >= moments.end ? endCaption : steps.findLast((step) => step.at <= at)?.caption;
+  return at >= moments.end ? endCaption : (steps.findLast((step) => step.at <= at) ?? steps[0])?.caption;
 }
 
 /** Returns the speed after the sample at `at`, as a multiple of real time. */
@@ -98,8 +97,8 @@ export function getDemoPace(at: number): number {
 
 export const unpackDemoRecording = (): Buffer => brotliDecompressSync(Buffer.from(recording.brotli, 'base64'));
 
-export function readDemoSamples(): AsyncGenerator<ClusterSample, void> {
+export const readDemoSamples: ReadRecording = (skip) => {
   const head = unpackDemoRecording();
   const origin = { name: 'the demo', entry: undefined, formats: [], mtimeMs: undefined, kind: undefined };
-  return readFileSamples({ ...origin, head, bytes: Readable.from([head]) });
-}
+  return readFileSamples({ ...origin, head, bytes: Readable.from([head]) }, skip);
+};

@@ -12,18 +12,17 @@ import type { Host } from '../../../ui/host.ts';
 import { copyToClipboard } from '../../process/clipboard.ts';
 import { buildOutputPath, shortenPath, writeNewFile } from '../../process/output-file.ts';
 import type { RecordingSwitch } from '../recording/recording-switch.ts';
+import type { Player } from './player.ts';
 import { createSavedFiles, type SavedFiles } from './saved-files.ts';
 import { createMetricPages } from './screen-metrics.ts';
-import { createSeek, type Seek } from './seek.ts';
 
 type ScreenHostOptions = Pick<
   Host,
-  'monitor' | 'mode' | 'endpoints' | 'intervalSeconds' | 'config' | 'actionsDisabledReason' | 'getDemoCaption'
+  'monitor' | 'endpoints' | 'intervalSeconds' | 'config' | 'actionsDisabledReason' | 'getDemoCaption'
 > & {
   readonly session: Session;
-  /** The speed of a replay. */
-  readonly speed: number;
-  readonly seek?: Seek;
+  /** Set in a replay. */
+  readonly player?: Player | undefined;
   /** Loads the recorder when it is first needed. */
   readonly recording: { readonly get: () => Promise<RecordingSwitch>; readonly current: Host['recording'] };
   /** Undefined in a replay. */
@@ -37,16 +36,12 @@ type ScreenHost = Host & {
 };
 
 export function createScreenHost(options: ScreenHostOptions): ScreenHost {
-  const { session, mode, recording, connect, actionsDisabledReason } = options;
-  const seek = options.seek ?? createSeek(options.monitor, undefined);
-  const { monitor } = seek;
-  let { intervalSeconds, speed } = options;
-  let isPaused = false;
+  const { session, monitor, player, recording, connect, actionsDisabledReason } = options;
+  let { intervalSeconds } = options;
   const pendingWrites = new Set<Promise<void>>();
   const exitMessages: string[] = [];
   const files = createSavedFiles((message) => exitMessages.push(message));
   const firstResults = new Map<string, DiagnosticResult>();
-  const applySpeed = () => session.control((feed) => feed.setSpeed?.(isPaused ? 0 : speed));
   /** Forwards the events. If the user quits during a write, the program waits for it and prints its result. */
   async function* trackRun<Event extends DiagnosticEvent | ActionEvent>(
     events: AsyncIterable<Event>,
@@ -67,9 +62,9 @@ export function createScreenHost(options: ScreenHostOptions): ScreenHost {
   }
   return {
     monitor,
-    mode,
+    mode: player ? 'replay' : 'live',
     endpoints: options.endpoints,
-    subscribe: (listener) => seek.subscribe(session, listener),
+    subscribe: (listener) => (player ?? session).subscribe(listener),
     get intervalSeconds() {
       return intervalSeconds;
     },
@@ -79,27 +74,20 @@ export function createScreenHost(options: ScreenHostOptions): ScreenHost {
     get recording() {
       return recording.current;
     },
-    now: () => (mode === 'replay' ? (monitor.latest?.at ?? Date.now()) : Date.now()),
+    now: () => (player && (monitor.momentAt(monitor.newest) ?? monitor.latest))?.at ?? Date.now(),
     setInterval: (seconds) => {
       intervalSeconds = seconds;
       session.control((feed) => feed.setInterval(seconds));
     },
     sampleNow: () => session.control((feed) => feed.sampleNow()),
-    setSpeed: (newSpeed) => {
-      speed = newSpeed;
-      applySpeed();
-    },
-    setPaused: (paused) => {
-      isPaused = paused;
-      applySpeed();
-    },
+    playback: player,
     get replay() {
-      const ended = session.ended();
-      return mode === 'replay' ? { speed, ended, seek: seek.progress() } : undefined;
+      return player?.status;
     },
     mark: (text) => session.mark({ at: Date.now(), text }),
     writeSample: async (number, screen) => writeSample(monitor.sampleAt(number), screen, files),
-    writeReport: async () => (await import('./history-report.ts')).writeHistoryReport(monitor, files),
+    writeReport: async () =>
+      (await import('./history-report.ts')).writeHistoryReport(player?.getHistory() ?? monitor, files),
     copy: (text) => copy(text, files),
     toggleRecording: async () => files.save(0, (await recording.get()).toggle),
     diagnostics: connect === undefined ? [] : diagnostics,
@@ -108,7 +96,7 @@ export function createScreenHost(options: ScreenHostOptions): ScreenHost {
       return trackRun(runDiagnosticById(id, { monitor, connect, signal, ask, firstResults }), writes, signal);
     },
     ...createMetricPages(monitor, session, connect),
-    actionsDisabledReason: mode === 'replay' ? 'not available in replay' : actionsDisabledReason,
+    actionsDisabledReason: player ? 'not available in replay' : actionsDisabledReason,
     async *runAction(id, memberId, signal, ask) {
       if (connect === undefined) return;
       const { runScreenAction } = await import('./screen-action.ts');

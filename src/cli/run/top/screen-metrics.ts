@@ -1,5 +1,6 @@
 import type { Connection } from '../../../collector/transport/connection.ts';
 import type { Session } from '../../../loop/session.ts';
+import type { Moment } from '../../../model/history/moment.ts';
 import { buildMetricPages, familyWindowSeconds, type MetricPages } from '../../../model/metrics/families.ts';
 import type { Monitor } from '../../../model/monitor.ts';
 import type { ClusterSample } from '../../../model/sample/sample.ts';
@@ -12,7 +13,7 @@ export function createMetricPages(
   connect: (() => Promise<Connection>) | undefined,
 ): Pick<Host, 'watchMetricPages' | 'metricPages'> {
   let live: MetricPages | undefined;
-  let cached: { readonly number: number; readonly pages: MetricPages } | undefined;
+  let cached: { readonly moment: Moment | undefined; readonly pages: MetricPages } | undefined;
 
   function readHistory(number: number): MetricPages {
     const last = monitor.sampleAt(number);
@@ -54,7 +55,9 @@ export function createMetricPages(
     metricPages(paused) {
       if (paused === undefined && live) return live;
       const number = paused ?? monitor.newest;
-      if (cached?.number !== number) cached = { number, pages: readHistory(number) };
+      // A replay that is still seeking does not have this moment yet.
+      const moment = monitor.momentAt(number);
+      if (cached === undefined || cached.moment !== moment) cached = { moment, pages: readHistory(number) };
       return cached.pages;
     },
   };

@@ -7,7 +7,7 @@ import {
   type GlyphChoice,
   type RulesOption,
 } from '../../../model/core/option-values.ts';
-import { createMonitor, screenOptions } from '../../../model/monitor.ts';
+import { createMonitor, type MonitorOptions, screenOptions } from '../../../model/monitor.ts';
 import { assessCluster } from '../../../model/summary/verdict.ts';
 import type { ClusterView, MemberView } from '../../../model/view/view.ts';
 import type { SavedViewSettings } from '../../../model/view/view-options.ts';
@@ -15,6 +15,7 @@ import type { FormatId } from '../../../report/format-id.ts';
 import { batchFormatters, formatColoredStatus } from '../../../report/formats.ts';
 import { waitAtMost } from '../../../system/deadline.ts';
 import { preloadExecutable } from '../../../system/guarded-fs/load-program.ts';
+import { canReadTwice } from '../../../system/regular-file.ts';
 import { UsageError } from '../../../text/errors.ts';
 import type { Host } from '../../../ui/host.ts';
 import { restoreView } from '../../../ui/saved-view.ts';
@@ -28,9 +29,9 @@ import { shouldUseColor } from '../color.ts';
 import { createQuickFeed } from '../quick-feed.ts';
 import type { RecordingSwitch } from '../recording/recording-switch.ts';
 import { runBatch } from './batch.ts';
+import type { Player } from './player.ts';
 import type { ReportFile } from './report-file.ts';
 import { createScreenHost } from './screen-host.ts';
-import { createSeek } from './seek.ts';
 
 export type TopFlags = ConnectionFlags & {
   readonly interval?: number | undefined;
@@ -86,7 +87,8 @@ async function runMonitor(flags: TopFlags, report?: ReportFile): Promise<number>
     distribution,
     connection,
   };
-  const monitor = createMonitor(monitorOptions);
+  const player = onScreen ? await openPlayer(flags, monitorOptions) : undefined;
+  const monitor = player?.loadedMonitor ?? createMonitor(monitorOptions);
   let recording: RecordingSwitch | undefined;
   // Messages about recording and report files are buffered until the screen closes.
   const messages: string[] = [];
@@ -101,16 +103,12 @@ async function runMonitor(flags: TopFlags, report?: ReportFile): Promise<number>
     return recording;
   };
   if (flags.record !== undefined) await loadRecording();
-  // Batch mode replays as fast as possible.
-  const speed = onScreen ? flags.speed : Number.POSITIVE_INFINITY;
-  const seek = createSeek(monitor, replay === undefined ? undefined : flags.at);
-  const openReplay = (file: string) => async () => {
-    if (onScreen) await seek.loadPreview(file, createMonitor(monitorOptions));
-    return createReplayFeed(file, { at: flags.at, speed, onReached: seek.finish })();
-  };
   const session = createSession({
     monitor: report?.wrapMonitor(monitor, onMessage) ?? monitor,
-    open: replay === undefined ? pickLiveFeed(flags, plan, interval, onScreen) : openReplay(replay),
+    open:
+      replay === undefined
+        ? pickLiveFeed(flags, plan, interval, onScreen)
+        : createReplayFeed(player ?? replay, () => player?.close()),
     getRecorder: () => recording,
   });
 
@@ -133,12 +131,10 @@ async function runMonitor(flags: TopFlags, report?: ReportFile): Promise<number>
   async function runOnScreen(): Promise<number> {
     const host = createScreenHost({
       session,
-      monitor,
-      mode: replay === undefined ? 'live' : 'replay',
+      monitor: player?.shownMonitor ?? monitor,
       endpoints: replay === undefined ? plan.endpoints : [replay],
       intervalSeconds: interval,
-      speed,
-      seek,
+      player,
       recording: {
         get: loadRecording,
         get current() {
@@ -165,7 +161,7 @@ async function runMonitor(flags: TopFlags, report?: ReportFile): Promise<number>
       if (!(await waitAtMost(cleanup, 1000))) printError('cleaning up on the cluster ...');
       messages.push(...(await cleanup));
     }
-    return flags.count === undefined ? 0 : assessCluster(monitor.latest).exitCode;
+    return flags.count === undefined ? 0 : assessCluster(host.monitor.latest).exitCode;
   }
 
   try {
@@ -175,6 +171,19 @@ async function runMonitor(flags: TopFlags, report?: ReportFile): Promise<number>
     await recording?.close();
     for (const message of messages) printError(message);
   }
+}
+
+async function openPlayer(
+  { replay, at, speed }: TopFlags,
+  monitorOptions: MonitorOptions,
+): Promise<Player | undefined> {
+  if (replay === undefined) return undefined;
+  const [{ Player }, { readSamples }] = await Promise.all([
+    import('./player.ts'),
+    import('../../../collector/recording/read-samples.ts'),
+  ]);
+  const canReread = canReadTwice(replay);
+  return new Player({ read: (skip) => readSamples(replay, skip), canReread, monitorOptions, at, speed });
 }
 
 function explainDisabledActions({ allowActions }: TopFlags, { endpoints }: ConnectionPlan): string | undefined {
@@ -234,7 +243,7 @@ async function showScreen(
   const throwFatal = () => {
     if (fatal) throw fatal.error;
   };
-  session.subscribe(() => {
+  host.subscribe(() => {
     if (host.monitor.newest >= count) closing.abort();
   });
   session.run().catch((error: unknown) => {
