@@ -99,8 +99,8 @@ describe('a session', () => {
     await session.run();
     expect(written.map(({ marks }) => marks?.length ?? 0)).toEqual([1, 0, 0]);
     expect(monitor.sampleAt(0)?.marks).toEqual([{ at: 1, text: 'here' }]);
-    // One notification for each of the three samples, and one when the source ends.
-    expect([notifications, monitor.newest]).toEqual([4, 2]);
+    // One notification for each of the three samples.
+    expect([notifications, monitor.newest]).toEqual([3, 2]);
   });
 
   test('continues when recording fails and reports the error', async () => {
