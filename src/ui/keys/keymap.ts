@@ -10,6 +10,8 @@ export type KeyBinding = {
   readonly help: string;
   /** Puts the key on the first page of the help, with this text. The other keys are on the second page. */
   readonly summary?: string;
+  /** Only the docs list a rarely needed key, like the aliases. */
+  readonly isRare?: true;
   /** Replaces the names of keys that are not aliases of each other. */
   readonly label?: string;
   /** A function if the action depends on which of the keys was pressed. */
@@ -60,7 +62,6 @@ const generalKeys: readonly KeyBinding[] = [
   },
   {
     keys: ['?', 'h', 'f1'],
-    summary: 'help',
     help: 'show or close the help; Tab turns the page',
     action: openOverlay({ kind: 'help' }),
   },
@@ -107,23 +108,32 @@ const timeKeys: readonly KeyBinding[] = [
   },
   {
     keys: ['L'],
+    isRare: true,
     help: 'return to live',
     action: { kind: 'live' },
     guard: ({ paused }) => (paused === undefined ? 'already live' : undefined),
   },
   {
     keys: ['+', '='],
+    summary: 'interval or speed',
     help: 'longer interval; in replay, faster',
     action: { kind: 'interval', by: 1 },
     guard: requireUnfinished,
   },
   {
     keys: ['-'],
+    summary: 'interval or speed',
     help: 'shorter interval; in replay, slower',
     action: { kind: 'interval', by: -1 },
     guard: requireUnfinished,
   },
-  { keys: ['d'], help: 'type an interval in seconds', action: openPrompt('interval'), guard: requireLive },
+  {
+    keys: ['d'],
+    isRare: true,
+    help: 'type an interval in seconds',
+    action: openPrompt('interval'),
+    guard: requireLive,
+  },
   { keys: ['r'], help: 'sample now', action: { kind: 'sampleNow' }, guard: requireLive },
 ];
 
@@ -165,9 +175,9 @@ const paneKeys: readonly KeyBinding[] = [
 ];
 
 const memberKeys: readonly KeyBinding[] = [
-  { keys: ['s', '>'], help: 'sort by the next column', action: { kind: 'sort', by: 1 } },
-  { keys: ['<'], help: 'sort by the previous column', action: { kind: 'sort', by: -1 } },
-  { keys: ['I'], help: 'reverse the sort order', action: { kind: 'invert' } },
+  { keys: ['s', '>'], summary: 'sort', help: 'sort by the next column', action: { kind: 'sort', by: 1 } },
+  { keys: ['<'], isRare: true, help: 'sort by the previous column', action: { kind: 'sort', by: -1 } },
+  { keys: ['I'], isRare: true, help: 'reverse the sort order', action: { kind: 'invert' } },
   { keys: ['f'], help: 'choose columns', action: openOverlay({ kind: 'columns', cursor: 0 }) },
   {
     keys: ['W'],
@@ -178,7 +188,7 @@ const memberKeys: readonly KeyBinding[] = [
 ];
 
 const chartKeys: readonly KeyBinding[] = [
-  { keys: ['H'], help: 'show a one-line or full header', action: { kind: 'header' } },
+  { keys: ['H'], isRare: true, help: 'show a one-line or full header', action: { kind: 'header' } },
   {
     keys: ['v'],
     help: 'layout: normal, large charts or no charts',
@@ -197,7 +207,7 @@ const chartKeys: readonly KeyBinding[] = [
     action: openOverlay({ kind: 'metrics' }),
     guard: requireSample,
   },
-  { keys: ['A'], help: 'scale by thresholds or by visible values', action: { kind: 'autoScale' } },
+  { keys: ['A'], isRare: true, help: 'scale by thresholds or by visible values', action: { kind: 'autoScale' } },
 ];
 
 const eventKeys: readonly KeyBinding[] = [
@@ -244,12 +254,14 @@ const outputKeys: readonly KeyBinding[] = [
   },
   {
     keys: ['o'],
+    isRare: true,
     help: 'save the sample (JSON) and the screen (text)',
     action: { kind: 'write' },
     guard: requireSample,
   },
   {
     keys: ['O'],
+    summary: 'save an HTML report',
     help: 'save an HTML report',
     action: { kind: 'report' },
     guard: requireSample,
@@ -257,6 +269,7 @@ const outputKeys: readonly KeyBinding[] = [
   { keys: ['R'], help: 'start or stop a recording', action: { kind: 'record' }, guard: requireLive },
   {
     keys: ['V'],
+    isRare: true,
     help: 'show the view settings as config lines',
     action: openOverlay({ kind: 'view' }),
   },
@@ -285,7 +298,7 @@ export function findKeyBinding(key: string): KeyBinding | undefined {
 }
 
 /** A key as the help and the docs show it. */
-export type KeyHelp = Pick<KeyBinding, 'help' | 'summary'> & {
+export type KeyHelp = Pick<KeyBinding, 'help' | 'summary' | 'isRare'> & {
   readonly key: string;
   readonly aliases: readonly string[];
   readonly group: string;

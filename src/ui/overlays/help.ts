@@ -16,7 +16,7 @@ type HelpItem = readonly [name: string, help: string];
 /** A run of spans that is never split across lines. */
 type Phrase = readonly Span[];
 
-/** The first page has the main keys and the legend, and fits 80x24. The second page has everything else. */
+/** The first page has the main keys and the legend, and fits 80x24. */
 export function drawHelp(props: OverlayProps): Line[] {
   const { state, columns, rows } = props;
   const blank = row(columns, []);
@@ -118,8 +118,7 @@ function drawSecondPage(props: PaneContext, hasTable: boolean): Line[] {
   const count = clamp(Math.floor(columns / minSectionColumns), 1, 3);
   const width = Math.floor(columns / count);
   const inner = count > 1 ? width - 2 : width;
-  const keys = listKeyHelp();
-  const otherKeys = keys.filter(({ summary }) => summary === undefined);
+  const otherKeys = listKeyHelp().filter(({ summary, isRare }) => summary === undefined && !isRare);
   const groups = [...Map.groupBy(otherKeys, ({ group }) => group)].map(([group, members]) =>
     drawSection(
       capitalize(group),
@@ -128,13 +127,10 @@ function drawSecondPage(props: PaneContext, hasTable: boolean): Line[] {
     ),
   );
   const digits = panes.flatMap(({ digit, title }) => (digit ? [[span(digit, 'key'), span(` ${title}`)]] : []));
-  const aliases = keys.flatMap(({ key, aliases }) =>
-    aliases.length > 0 ? [[span(aliases.join(' '), 'key'), span(' for ', 'dim'), span(key)]] : [],
-  );
   const sections = [
     [drawHeading('Pane digits', inner), ...drawPhrases(digits, inner, [span('  ')])],
     ...groups,
-    [drawHeading('Aliases', inner), ...drawPhrases(aliases, inner, [span('  ')])],
+    drawText('docs/reference/keys.md lists all keys and aliases.', inner, 'dim'),
     drawSection('States', Object.entries(stateHelp), inner, 'plain'),
     ...(hasTable ? [drawTableHelp(props, inner)] : []),
   ];

@@ -20,6 +20,7 @@ test('the first page fits 80x24, even below the three header lines of a maintena
   const text = drawPage(false, 80, 19);
   expect(text).not.toContain('more lines');
   expect(text).toMatch(/^Help .*Tab shows more/);
+  expect(text).toMatch(/ O +save an HTML report/);
   expect(text).toMatch(/failed poll[\s\S]*log scale/);
 });
 
@@ -28,12 +29,11 @@ test('all main keys are in sight at 100x15', () => {
   for (const { summary = '' } of listKeyHelp()) expect(text).toContain(summary);
 });
 
-test('the second page has the other keys, the aliases, the digits and the states', () => {
+test('the second page has the digits, the states, and the other keys except the rare ones', () => {
   const [first, second] = [drawPage(false, 99, 300), drawPage(true, 99, 300)];
-  for (const { key, aliases, help, summary } of listKeyHelp()) {
-    if (aliases.length > 0) expect(second).toContain(`${aliases.join(' ')} for ${key}`);
+  for (const { help, summary, isRare } of listKeyHelp()) {
     if (summary !== undefined) continue;
-    expect(second).toContain(help);
+    expect(second.includes(`  ${help}`), help).toBe(!isRare);
     expect(first).not.toContain(`  ${help}`);
   }
   expect(second).toMatch(/2 members[\s\S]*AT RISK/);
