@@ -1,3 +1,4 @@
+import { globSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { createProgram } from '../../src/cli/command-line.ts';
 import { commands } from '../../src/cli/commands/commands.ts';
@@ -77,4 +78,12 @@ test('help config names every setting, metric and check, and its example is vali
   expect(page.split(/[\s,.]+/)).toEqual(expect.arrayContaining([...keys, ...metricIds, ...checkIds]));
   const [, example = ''] = /^Examples:\n(.*?)\n\n/ms.exec(page) ?? [];
   expect(parseConfig(example, 'example').thresholds?.metrics).toEqual({ walFsyncP99: { warning: 0.02, critical: 1 } });
+});
+
+test('every shipped alert has a help page', async () => {
+  const rules = globSync('manifests/**/*.yaml').map((path) => readFileSync(path, 'utf8'));
+  const names = new Set(rules.join('').match(/(?<=alert: )\w+/g));
+  expect(names.size).toBeGreaterThan(90);
+  for (const name of names) expect(await readPage(`help ${name}`)).toContain(name);
+  expect(await readPage('help EtcdWalFsyncP99')).toBe(await readPage('help wal-fsync-p99'));
 });

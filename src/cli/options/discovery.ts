@@ -80,7 +80,7 @@ async function describeFailure(
   }));
 }
 
-const needsRoot = "run as root to read etcd's settings and certificates";
+const needsRoot = "run as root to read etcd's settings";
 
 /** Matches the etcd that `etcdoc env` exported. Clusters on one host can share a certificate, but not a port. */
 const matchExported =

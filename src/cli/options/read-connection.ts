@@ -5,6 +5,7 @@ import type { OpenEnricher } from '../../loop/feed.ts';
 import { readShellProxy } from '../../model/commands/proxy.ts';
 import { listCustomFamilies } from '../../model/metrics/custom-metrics.ts';
 import type { Thresholds } from '../../model/metrics/thresholds.ts';
+import { remoteAdvice } from '../../model/view/failed-discovery.ts';
 import { awaitWithTimeout } from '../../system/deadline.ts';
 import { type DeferredRequests, runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { UsageError } from '../../text/errors.ts';
@@ -84,7 +85,8 @@ export async function findConnection(
     throw new UsageError("this command needs etcd's API, and a kubeconfig reaches only the metrics", remedy);
   }
   if (isMaintenance && discovered?.maintenanceError) throw new UsageError(discovered.maintenanceError);
-  if (!isEtcdOptional && discovered?.noEtcdError) throw new UsageError(discovered.noEtcdError);
+  if (!isEtcdOptional && discovered?.noEtcdError)
+    throw new UsageError(`${discovered.noEtcdError}; on this host, ${remoteAdvice}`);
   const planned = await runDeferredReads(() => planConnection(settings, discovered, flags.config, kubernetes));
   // `password: null` means no password, but the user could have meant the string "null".
   const pitfall = planned.user && planned.user.password === undefined && config?.findPitfall('etcd.password');

@@ -49,7 +49,7 @@ const tagEvents = (category: EventEntry['category'], events: readonly EventEntry
 
 function toStartEvent(sample: ClusterSample): EventEntry {
   const details = [
-    sample.members.length > 0 && plural(sample.members, '# member'),
+    sample.members.length > 0 && plural(sample.members, sample.fallbackReason ? '# visible member' : '# member'),
     `interval ${formatDuration(sample.intervalSeconds)}`,
   ];
   return { at: sample.at, kind: 'INFO', category: 'start', ...withDetails('etcdoc started', details) };

@@ -176,6 +176,7 @@ function toCause(
   const reasons = cause.evidence.filter(isPresent);
   const evidence =
     reasons.length > 0 ? [...describeCustomThreshold(support), ...reasons] : support.map((finding) => finding.text);
+  const why = [...evidence.flatMap((reason) => (isDetail(reason) ? [] : reason)), against].filter(isPresent);
   const { addShellHint, exports } = context.commands;
   const steps = listAllowedSteps(cause);
   const mainSteps = steps.flatMap((step) => (isDetail(step) ? [] : addShellHint(step)));
@@ -198,7 +199,7 @@ function toCause(
     effect: effect !== undefined && canStateEffect(context, definition) ? effect : undefined,
     affectsClients: cause.affectsClients,
     isForecast: cause.isForecast,
-    why: [...evidence.flatMap((reason) => (isDetail(reason) ? [] : reason)), against].filter(isPresent),
+    why: [...new Set(why)],
     do: mainSteps,
     exports: mainSteps.some((step) => typeof step === 'object' && step.needsExports) ? exports : undefined,
     dont:

@@ -130,23 +130,35 @@ function detectDataRollback(last: Observation, now: Observation, own?: StatusSam
   return (now.contents.keys ?? Number.NaN) < (last.contents.keys ?? Number.NaN) ? 'keys' : 'log';
 }
 
+/** Whether the leader's state is impossible in a raft log that has continued since the last observation. */
+function hasNewLog(last: Observation, now: Observation, own: StatusSample | undefined): boolean {
+  const { status } = now.leader;
+  if (last.contents.clusterId !== now.contents.clusterId || (own && hasLogShrunk(own, status))) return true;
+  // A new log can already be longer than the old one. That evidence is indirect, so it needs a new connection.
+  return status.connectedMono !== undefined && (isRevisionBumped(last.leader.status, status) || reusesTerm(last, now));
+}
+
+function hasLogShrunk(before: StatusSample, after: StatusSample): boolean {
+  // After a crash, a new leader can briefly report a slightly lower commit index.
+  if (after.term > before.term) return 2n * after.raftIndex < before.raftIndex;
+  return after.term < before.term || after.raftIndex < before.raftIndex;
+}
+
 /** etcd does not read the fields of a Status at the same instant. */
 const revisionTolerance = 1000n;
 
-/** Whether the leader's state is impossible in a raft log that has continued since the last observation. */
-function hasNewLog(last: Observation, now: Observation, own: StatusSample | undefined): boolean {
-  const [before, after] = [last.leader.status, now.leader.status];
-  if (last.contents.clusterId !== now.contents.clusterId) return true;
-  const added = after.revision - before.revision;
-  if (added > revisionTolerance && added - revisionTolerance > after.raftIndex - before.appliedIndex) return true;
-  if (own === undefined) return false;
-  // After a crash, a new leader can briefly report a slightly lower commit index.
-  if (after.term > own.term) return 2n * after.raftIndex < own.raftIndex;
-  if (after.term < own.term || after.raftIndex < own.raftIndex) return true;
-  // A term has one leader, which cannot keep that term across a restart.
-  if (own.leaderId !== undefined && own.leaderId !== now.leader.id) return true;
-  const [cpuBefore = 0, cpu = cpuBefore] = [last, now].map(({ leader }) => readOwnPage(leader, cpuFamily));
-  return before.leaderId === now.leader.id && last.leader.id === now.leader.id && cpu < cpuBefore;
+function isRevisionBumped(before: StatusSample, after: StatusSample): boolean {
+  const added = after.revision - before.revision - revisionTolerance;
+  return added > 0n && added > after.raftIndex - before.appliedIndex;
+}
+
+/** A term has one leader, which cannot keep that term across a restart. */
+function reusesTerm({ leader: before }: Observation, { leader: after }: Observation): boolean {
+  // Another member can report an election before its winner does.
+  const areLeading = [before, after].every(({ id, status }) => status.leaderId === id);
+  if (!areLeading || before.status.term !== after.status.term) return false;
+  const cpuSeconds = readOwnPage(after, cpuFamily) ?? Number.POSITIVE_INFINITY;
+  return before.id !== after.id || cpuSeconds < (readOwnPage(before, cpuFamily) ?? 0);
 }
 
 /** The member list can arrive a few samples after a process first responds. */

@@ -9,7 +9,8 @@ export const noEtcdSteps: readonly Step[] = [
   { where: 'to watch a recorded cluster', command: 'etcdoc demo' },
 ];
 
-export const noEtcdAdvice = 'run etcdoc on a control-plane node, pass --endpoints or --kubeconfig, or try etcdoc demo';
+export const remoteAdvice = 'pass --endpoints or --kubeconfig, or try etcdoc demo';
+export const noEtcdAdvice = `run etcdoc on a control-plane node, ${remoteAdvice}`;
 
 /** Says why etcd's API is out of reach and what to do, if the reason is that discovery found no usable settings. */
 export function explainFailedSetup(view: Pick<ClusterView, 'isEtcdAbsent' | 'fallbackReason'>): string | undefined {

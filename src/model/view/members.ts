@@ -24,7 +24,7 @@ export function listVotersLeaderLast(members: readonly MemberView[]): MemberView
   return voters.toSorted((a, b) => Number(a.role === 'leader') - Number(b.role === 'leader'));
 }
 
-/** Matches by name or id, then by node name, then by the short name that text shows, then by an id prefix of at least four digits. */
+/** Matches by name or id, then by node name or short name, then by an id prefix of at least four digits. */
 export function selectMembersByName<Member>(
   members: readonly Member[],
   name: string,

@@ -138,7 +138,7 @@ export function shortenNamesInResult<T>(result: T, view: Pick<ClusterView, 'memb
 
 type Renamer = (text: string) => string;
 
-/** Returns undefined if all names are already short. A name inside an address, a setting or a longer word is not replaced. */
+/** Returns undefined if all names are already short. A name inside an address, a setting or a longer word stays. */
 function createRenamer({ members }: Pick<ClusterView, 'members'>): Renamer | undefined {
   const names = shortenNames(members.flatMap(({ sample: { name } }) => (name === '' ? [] : [name])));
   const long = [...names.keys()].filter((name) => names.get(name) !== name).toSorted((a, b) => b.length - a.length);

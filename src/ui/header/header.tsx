@@ -150,7 +150,7 @@ export function selectVerdict({ view, diagnosis, columns }: PaneContext, facts: 
     badge: drawStateBadge(diagnosis, columns),
     headlines: [headline, trimPeriod(headline), brief].filter(isPresent),
     short,
-    fallback: members.length === 0 ? '' : `${up}/${members.length} up`,
+    fallback: members.length === 0 || view.fallbackReason ? '' : `${up}/${members.length} up`,
     clusterId: view.clusterId?.slice(0, 8) ?? view.kubernetes?.context.slice(-maxContextLength),
     versions: view.versions,
     freshness: selectFreshness(view, facts),

@@ -74,7 +74,7 @@ test('a fallback to the metrics page says why, and is not shown as healthy', asy
   const endpoints = [`http://127.0.0.1:${await findFreePort()}`];
   const sample = await takeFirstSample(await startPage(), { endpoints, fallbackReason: 'run as root' });
   const diagnosis = getDiagnosis(createMonitor({ windowSeconds: 60 }).push(sample));
-  expect(diagnosis).toMatchObject({ badge: { label: 'NOTICE' }, effect: 'Run as root.' });
+  expect(diagnosis).toMatchObject({ badge: { label: 'UNKNOWN' }, effect: expect.stringMatching(/^Run as root\./) });
 });
 
 async function takeFirstSample(page: string, overrides: Partial<Connection> = {}): Promise<ClusterSample> {

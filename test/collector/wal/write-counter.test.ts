@@ -37,3 +37,10 @@ test('reports the nodes that do not fit in one sample in the next ones', () => {
   expect(samples.map(({ nodes }) => nodes?.length)).toEqual([1000, 1000, 500, undefined]);
   expect(samples[2]?.nodes?.at(-1)).toEqual({ name: 'node-2499', state: 'deleted' });
 });
+
+test("leaves out etcdoc's own keys, except those of a benchmark", () => {
+  const { remove, sum } = createCounter();
+  for (const key of ['reservation', 'waiting/a', 'write-test', 'no-such-key/a']) remove(`etcdoc/${key}`, 10);
+  remove('etcdoc/perf/a');
+  expect(sum().total.writesPerSecond).toBe(1);
+});

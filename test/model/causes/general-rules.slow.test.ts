@@ -123,7 +123,7 @@ describe('differences between members', () => {
       withPage('b', (at) => ({ [toGrpcSeries('Txn', 'Internal')]: at, process_cpu_seconds_total: at })),
     );
     const { why, do: steps } = getDiagnosis(view);
-    expect(why.slice(1)).toEqual([
+    expect(why).toEqual([
       'the cause is unknown',
       '30 Txn calls failed with Internal',
       'CPU 1 (other members: 0.05 at most)',

@@ -10,7 +10,7 @@ import { listCalledPrograms, programs } from './programs.ts';
 type Node = { readonly programs: string; readonly units?: string; readonly paths?: string };
 
 const podLogs = '/var/log/pods/kube-system_etcd-';
-const staticPods = { units: 'kubelet', paths: `/etc/kubernetes/ ${podLogs}` };
+const staticPods = { units: 'kubelet', paths: `/etc/kubernetes/ /var/lib/etcd/ ${podLogs}` };
 const service = { programs: 'etcdctl', units: 'etcd' };
 
 /** What each distribution adds to a plain Linux host of etcd, according to its documentation and source. */

@@ -13,14 +13,7 @@ const threeReboots = {
 
 /** The diagnosis when the last node is back but still cordoned. `changes` applies to the last sample only. */
 function diagnoseLastStep(changes: Readonly<Record<string, MemberPlan>>) {
-  const samples = simulateReboots(24, threeReboots).map((sample, index) => ({
-    ...sample,
-    // The leader is elected again after its reboot.
-    members: sample.members.map((member) => ({
-      ...member,
-      status: member.status && { ...member.status, term: index < 7 ? 1n : 2n },
-    })),
-  }));
+  const samples = simulateReboots(24, threeReboots);
   const changed = samples.slice(-1).map((sample) => ({
     ...sample,
     members: sample.members.map((member) => {

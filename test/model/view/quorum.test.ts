@@ -120,7 +120,7 @@ describe('quorum messages', () => {
   test('lost', () => {
     const [worst] = buildLastView(repeatSamples(0, { a: noLeader, b: 'down', c: 'down' })).findings;
     expect(worst).toMatchObject({ check: 'quorum-lost', severity: 'critical', value: 1, threshold: 2 });
-    expect(worst?.text).toBe('quorum lost: 1 of 3 voters respond, 2 needed');
+    expect(worst?.text).toBe('quorum lost: only 1 of 3 voters responds, and 2 are needed');
   });
   test('apparently lost', () =>
     expect(buildLastView(repeatSamples(0, { a: noLeader, b: 'hung', c: 'hung' })).findings[0]?.text).toMatch(

@@ -168,8 +168,9 @@ const otherClientErrorPattern: LogPattern = {
   advice: '',
 };
 
-/** The client hung up, or the kubelet could not register etcd's pod with the API server. */
-const harmless = /context canceled|operation was canceled|use of closed network connection|mirror pod/i;
+/** The client hung up, or the kubelet could not report on etcd's pod to the API server. */
+const harmless =
+  /context canceled|operation was canceled|use of closed network connection|mirror pod|(?:write|rejected) event\b(?!.*etcdserver: )/i;
 
 /** Healthy clusters log these too, or they are errors of the API server's port. Whoever quotes one was affected. */
 const harmlessInLog = joinRegexes(

@@ -62,7 +62,12 @@ function explainStalledMember(context: CauseContext, member: MemberView): Possib
     support: getFindings(context, ['no-new-entry', 'member-down'], member.id),
     ownConsequences: memberConsequences,
     consequences: hasIssue(member, 'old-term') ? ['quorum-margin', 'split-view'] : ['quorum-margin'],
-    evidence: [reason.text, ...reason.evidence, detail(getFindings(context, ['no-new-entry'], member.id)[0]?.text)],
+    // The headline already has the reason.
+    evidence: [
+      detail(reason.text),
+      ...reason.evidence,
+      detail(getFindings(context, ['no-new-entry'], member.id)[0]?.text),
+    ],
     steps: reason.steps,
   };
 }

@@ -45,7 +45,7 @@ export const endpointDownCheck: Check = {
     if (lacksCertificates(facts))
       return {
         severity: 'critical',
-        text: 'etcd requires TLS, and its certificates are unavailable',
+        text: 'this etcd requires TLS, and its certificates are unavailable',
         remedy: '',
         source: 'discovery',
       };
