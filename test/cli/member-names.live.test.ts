@@ -1,3 +1,4 @@
+// @module-tag safety
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startCluster } from '../lab/cluster.ts';
 import { toLabConnection } from '../lab/connection.ts';
