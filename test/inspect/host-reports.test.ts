@@ -48,6 +48,11 @@ const failures = [
   'systemd-coredump[9]: Process 640 (etcd) of user 0 dumped core',
   backOff('kube-system/etcd-cp-1'),
   'kubelet[9]: "Probe failed" probeType="Liveness" pod="kube-system/etcd-cp-1" output="statuscode: 503"',
+  'kubelet[9]: "SyncLoop (probe)" probe="liveness" status="unhealthy" pod="kube-system/etcd-cp-1"',
+  'kubelet[9]: "SyncLoop REMOVE" source="file" pods=["kube-system/etcd-cp-1"]',
+  'kernel: MCE: Killing etcd:640 due to hardware memory corruption fault at 7f1c2',
+  'kernel: cgroup: fork rejected by pids controller in /system.slice/etcd.service',
+  'supervisord[9]: gave up: etcd entered FATAL state, too many start retries too quickly',
   'containerd[9]: PullImage "registry.example/etcd:3.6.4-0" failed: not found',
 ];
 const routine = [
@@ -68,6 +73,15 @@ const routine = [
   ...['shop/etcd-0', 'kube-system/etcd-backup-1', 'kube-system/kube-apiserver-etcd-1'].map(backOff),
   'systemd[1]: Stopped Daily backup for etcd.',
   'audit[1]: SERVICE_START pid=1 msg=unit=etcd comm="systemd" terminal=? res=success',
+  'systemd[1]: Starting etcd.service - etcd key-value store...',
+  'systemd[1]: /etc/systemd/system/etcd.service:9: Standard output type syslog is obsolete',
+  'systemd[1]: Configuration file /etc/systemd/system/etcd.service is marked executable.',
+  'systemd[1]: etcd-backup.service: Consumed 2.1s CPU time.',
+  'systemd[1]: Finished Snapshot of etcd.',
+  'kernel: audit: type=1400 apparmor="DENIED" name="/var/lib/etcd/" comm="du"',
+  'kubelet[9]: "SyncLoop (probe)" probe="readiness" status="ready" pod="kube-system/etcd-cp-1"',
+  'kernel: audit: type=1302 item=0 name="/var/lib/etcd/member/wal/0.tmp" nametype=CREATE',
+  'kernel: xfs filesystem being remounted at /run/systemd/unit-root/var/lib/etcd supports timestamps until 2038',
   'sshd[9]: Failed password for invalid user etcd',
 ];
 
@@ -94,6 +108,23 @@ test.each(failures)('a failure is quoted unless etcd outlived it: %s', (failure)
 
 test.each(routine)('a routine line is OK: %s', async (text) => {
   expect(await assess(etcdLog() + journal(60, text))).toMatch(/^ok/);
+});
+
+test.each([
+  'systemd[1]: etcd.service: A message of a future release.',
+  'systemd[1]: etcd.service holdoff time over, scheduling restart.',
+  'systemd[1]: Unmounting /var/lib/etcd...',
+  'systemd[1]: Condition check resulted in etcd key-value store being skipped.',
+  "monit[9]: 'etcd' process is not running",
+  'kernel: Memory cgroup stats for /system.slice/etcd.service:',
+])('a later line without a failure word still rules out OK: %s', async (text) => {
+  for (const seconds of [60, 9000]) {
+    const headline = await assess(etcdLog() + journal(seconds, text));
+    expect(headline).toMatch(/^unknown/);
+    expect(headline).toContain(text.slice(-20, -1));
+  }
+  expect(await assess(etcdLog() + journal(-60, text))).toMatch(/^ok/);
+  expect(await assess(etcdLog() + journal(60, text, 'worker-1'))).toMatch(/^ok/);
 });
 
 test.each(['', '[ 8123.000001] ', '[Tue Mar  4 10:01:00 2025] ', `kern: err: [${toLogTime(60)}]: `])(

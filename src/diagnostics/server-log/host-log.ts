@@ -21,7 +21,7 @@ type HostEvidence = {
   readonly logs: readonly string[];
   /** The failures that etcd outlived, or that are another etcd's. */
   readonly ignored: readonly LogLine[];
-  /** Set for a failure whose disk or time is uncertain. It rules out OK, but is no warning. */
+  /** Set for a line whose meaning, disk or time is uncertain. It rules out OK, but is no warning. */
   readonly doubt: string | undefined;
 };
 
@@ -69,6 +69,8 @@ export function createHostLog(): HostLog {
 }
 
 function describeDoubt({ report, stats }: HostRow): string {
+  if (report === 'mention')
+    return `${stats.example.program} mentions etcd after its last log line (${formatExitLine(stats.example)})`;
   const problem =
     report === 'disk'
       ? "an error on a disk that could be etcd's"
@@ -77,7 +79,7 @@ function describeDoubt({ report, stats }: HostRow): string {
 }
 
 function classifyHostLine({ report, message }: HostLine): LogKind {
-  if (report === 'failure' || report === 'stop') return supervisorKind;
+  if (report !== 'kernel' && report !== 'disk') return supervisorKind;
   return kernelPatterns.find(({ regex }) => regex.test(message)) ?? otherKernelKind;
 }
 
@@ -124,6 +126,7 @@ function weighRow(row: HostRow, members: readonly Member[], { lines, fileOrigins
   const hasSilentLog = lines > 0 && silent.length > 0;
   if (report === 'disk') return hasSilentLog ? 'doubtful' : 'dropped';
   if (silent.length > 0 && silent.every((member) => repeatsExit(row, member))) return 'dropped';
+  if (report === 'mention') return hasSilentLog ? 'doubtful' : 'dropped';
   if (report === 'stop' && stats.example.quotedIn === undefined) return hasSilentLog ? 'counted' : 'dropped';
   if (members.length === 0) return lines > 0 && isTenant(row) ? 'ignored' : 'counted';
   if (silent.length > 0) return 'counted';
@@ -148,5 +151,5 @@ function hasOutlived({ lastAt, servingAt, lastStart }: Member, { stats: { last, 
 function repeatsExit({ kind, report }: HostRow, { finalExit }: Member): boolean {
   if (finalExit === undefined) return false;
   if (report === 'kernel') return kind === kernelMemoryPattern && finalExit.kind === exitKinds.outOfMemory;
-  return report === 'stop' || finalExit.kind !== exitKinds.stopped;
+  return report !== 'failure' || finalExit.kind !== exitKinds.stopped;
 }

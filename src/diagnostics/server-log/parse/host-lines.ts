@@ -27,11 +27,13 @@ export function createHostLineReader(path: string): (entry: OtherEntry) => HostL
 
 /** The forms in which the kernel names a process. A host, a volume or a row of the OOM killer's table has none. */
 const etcdTask = new RegExp(
-  /\b(?:[Cc]omm|task)[:= ] ?"?NAME(?![\w.-])|(?<![\w./-])NAME(?:\[\d+\]| invoked |: page )|\[NAME:\d+\]|\d \(NAME\)/.source.replaceAll(
+  /\b(?:[Cc]omm|task)[:= ] ?"?NAME(?![\w.-])|(?<![\w./-])NAME(?:\[\d+\]| invoked |: page |:\d+[\] ])|\d \(NAME\)/.source.replaceAll(
     'NAME',
     '(?:etcd|k3s-server)',
   ),
 );
+/** etcd's cgroup or data directory, unless the line is about another process, an audit or a new mount. */
+const etcdPath = /^(?!.*\b(?:(?:[Cc]omm|task)[:= ]|audit|being (?:re)?mounted)).*\/etcd(?:\.service)?(?![\w.-])/;
 const kernelNotice = /deprecated|obsolete|called without|permissive=1/;
 /** etcd's data is not on removable media, or in an image. */
 const otherDevice = /\b(?:fd|sr|loop)\d/;
@@ -41,10 +43,12 @@ const optionalFile = / (?:name|path)="(?:\/proc\/|\/sys\/)| dev="(?:proc|sysfs|c
 /** The kernel names a process only if something is wrong. The exception is auditing, which records any action. */
 function readKernelLine(entry: OtherEntry): HostLine | undefined {
   const { text } = entry;
-  if (!(text.includes('etcd') || text.includes('k3s')) || !etcdTask.test(text))
-    return kernelDiskPattern.regex.test(text) && !otherDevice.test(text)
-      ? toHostLine(entry, 'disk', 'the kernel')
-      : undefined;
+  if (!(text.includes('etcd') || text.includes('k3s')) || !etcdTask.test(text)) {
+    if (text.includes('/etcd') && etcdPath.test(text))
+      return toHostLine(entry, reportsFailure(text) ? 'kernel' : 'mention', 'the kernel');
+    const isDiskError = kernelDiskPattern.regex.test(text) && !otherDevice.test(text);
+    return isDiskError ? toHostLine(entry, 'disk', 'the kernel') : undefined;
+  }
   const isDenied = kernelDenialPattern.regex.test(text) && !optionalFile.test(text);
   if (kernelNotice.test(text) || (text.includes('comm="') && !isDenied && !/ sig=[1-9]/.test(text))) return undefined;
   const [header = '', seconds] = /^.{0,99}audit\((\d{10})[\d.:]+\): /.exec(text) ?? [];
@@ -52,11 +56,14 @@ function readKernelLine(entry: OtherEntry): HostLine | undefined {
   return toHostLine({ ...entry, text: text.slice(header.length), at }, 'kernel', 'the kernel');
 }
 
-const supervisors = /^(?:systemd(?:-coredump|-oomd)?|kubelet|containerd|dockerd|crio|podman|supervisord|earlyoom)$/;
+/** These log nothing about a service while it runs, so a line counts in any words. */
+const quietSupervisors = /^(?:systemd(?:-coredump|-oomd)?|supervisord|earlyoom|monit)$/;
+/** These also log routine work on a running container, so a line has to report a failure or a stop. */
+const containerSupervisors = /^(?:kubelet|containerd|dockerd|crio|podman)$/;
 const kubeletHeader = /^[IWE]\d{4} [\d:. ]{8,30}(?:prober|pod_workers|kubelet|kuberuntime_\w+)\.go:/;
 
 function findSupervisor(text: string, writer: string): string | undefined {
-  if (supervisors.test(writer)) return writer;
+  if (quietSupervisors.test(writer) || containerSupervisors.test(writer)) return writer;
   if (text.includes('service[etcd]')) return 'Talos';
   // systemd also writes the results of its units to the audit log.
   if (text.includes(' comm="systemd"')) return 'systemd';
@@ -66,26 +73,36 @@ function findSupervisor(text: string, writer: string): string | undefined {
 
 /** A supervisor also fails at bookkeeping, such as statistics and status updates, while etcd is healthy. */
 const bookkeeping =
-  /mirror pod|status for pod|(?:write|rejected) event|devices\.list|(?:control |attach to c)group|invocation ID|\bstats\b|\/api\/v1\/|unmount|ignoring/i;
+  /mirror pod|status for pod|(?:write|rejected) event|devices\.list|(?:control |attach to c)group|invocation ID|\bstats\b|\/api\/v1\/|unmount(?!(?:ed|ing) \/)|ignoring/i;
+/** The steps of a start, and the remarks on a unit's file that systemd repeats at each reload. */
+const routine =
+  /\b(?:[Ss]tart(?:ed|ing)|Reload\w*|Mount(?:ed|ing)|spawned|RUNNING|is running|Supervising)\b|res=success|^\S+\.(?:service|conf):\d|^\[\/|\b(?:unit|Configuration) file\b/;
 const killed =
-  /dumped core|terminated abnormally|SIGKILL|Killing process|now frozen|\bKilled |\bOOM|is evicted|not expected\)/;
-const stopped = /^Stopp(?:ing|ed) |Killing container|container died|\]\((?:Stopping|Finished)\)/;
+  /dumped core|terminated abnormally|SIGKILL|Killing process|now frozen|\bKilled |\bOOM|is evicted|not expected\)|"liveness" status="unhealthy/;
+const stopped = /^Stopp(?:ing|ed) |Killing container|container died|SyncLoop REMOVE|\]\((?:Stopping|Finished)\)/;
 
 function readSupervisorLine(entry: OtherEntry, supervisor: string): HostLine | undefined {
   const text = entry.text.slice(Math.max(0, entry.text.indexOf('service[etcd]')));
-  const isFailure = killed.test(text) || reportsFailure(text);
-  if (!(isFailure || stopped.test(text)) || bookkeeping.test(text)) return undefined;
+  const report = classifySupervisorLine(text, supervisor);
+  if (report === undefined) return undefined;
   const pod = findPod(text);
-  const isEtcd = pod === undefined ? namesEtcdProcess(text) : isEtcdPod(pod);
+  const isEtcd = pod === undefined ? namesEtcdProcess(text, supervisor) : isEtcdPod(pod);
   // A decisive message counts whoever wrote it, and whenever.
   if (!isEtcd || decisiveMessage.test(text)) return undefined;
-  const line = toHostLine({ ...entry, text }, isFailure ? 'failure' : 'stop', supervisor);
+  const line = toHostLine({ ...entry, text }, report, supervisor);
   return line && { ...line, pod };
+}
+
+function classifySupervisorLine(text: string, supervisor: string): HostLine['report'] | undefined {
+  if (bookkeeping.test(text)) return undefined;
+  if (killed.test(text) || reportsFailure(text)) return 'failure';
+  if (stopped.test(text)) return 'stop';
+  return quietSupervisors.test(supervisor) && !routine.test(text) ? 'mention' : undefined;
 }
 
 /** The notations of the kubelet, of its older releases, and of the container runtimes. */
 const podNotations = [
-  /\b(?:pod|object)="(?<namespace>[\w-]{1,63})\/(?<name>[\w.-]{1,253})"/,
+  /\b(?:pod=|object=|pods=\[)"(?<namespace>[\w-]{1,63})\/(?<name>[\w.-]{1,253})"/,
   /"(?<name>[a-z\d.-]{1,253})_(?<namespace>[a-z\d-]{1,63})\(/,
   /\{Name:(?<name>[\w.-]{1,253}),Uid:[\w-]{0,40},Namespace:(?<namespace>[\w-]{1,63})/,
 ];
@@ -97,13 +114,18 @@ function findPod(text: string): string | undefined {
 
 /** etcd as the name of a process, container, image, manifest or mount point. */
 const etcdObject =
-  /(?:[(["]|[Nn]ame[:=]|unit=|exited: )etcd[\])"\\, ]|[/-]etcd(?::v?\d|\.yaml|\.mount)|\/etcd(?:\/start|\.?$)/;
+  /(?:[(["]|[Nn]ame[:=]|unit=|exited: )etcd[\])"\\, ]|[/-]etcd(?::v?\d|\.yaml|\.mount)|\/etcd(?:\/start|\.*$)/;
 /** Older releases of systemd name a unit only by its description, and "etcd backup" is another unit. */
-const etcdDescription = /(?:to start|failed for|Stopping|Stopped) etcd(?: server| service|.{0,30} store)?\.+$/i;
+const etcdDescription =
+  /(?:to start|failed for|resulted in|Stopping|Stopped) etcd(?: server| service|.{0,30} store)?(?: being skipped)?\.+$/i;
+const etcdWord = /(?<![\w./-])etcd(?![\w./-])/;
 
-function namesEtcdProcess(text: string): boolean {
+function namesEtcdProcess(text: string, supervisor: string): boolean {
   const unit = /(?<![\w@.-])([\w@.-]{1,120})\.(?:service|timer)\b/.exec(text)?.[1];
-  return unit === undefined ? etcdObject.test(text) || etcdDescription.test(text) : etcdUnit.test(unit);
+  if (unit !== undefined) return etcdUnit.test(unit);
+  if (etcdObject.test(text) || etcdDescription.test(text)) return true;
+  // Only systemd has descriptions. The others use the name of the program.
+  return supervisor !== 'systemd' && quietSupervisors.test(supervisor) && etcdWord.test(text);
 }
 
 function toHostLine(

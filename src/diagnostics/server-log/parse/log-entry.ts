@@ -66,8 +66,11 @@ export type LogLine = {
 /** What the kernel or a supervisor reports about etcd's process. */
 export type HostLine = LogLine &
   Pick<OtherEntry, 'isZoneAssumed'> & {
-    /** `disk` is an error of the kernel that does not name etcd. `failure` and `stop` come from a supervisor. */
-    readonly report: 'kernel' | 'disk' | 'failure' | 'stop';
+    /**
+     * `failure` and `stop` come from a supervisor. `disk` is an error of the kernel that does not name etcd, and
+     * `mention` is a line about etcd whose meaning is unknown. These two only rule out OK.
+     */
+    readonly report: 'kernel' | 'failure' | 'stop' | 'disk' | 'mention';
     /** `NAMESPACE/NAME`, where the namespace can be empty. */
     readonly pod?: string | undefined;
     /** Set if it repeats the previous line with one more detail. */
