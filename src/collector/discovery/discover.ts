@@ -3,7 +3,7 @@ import {
   distributionProfiles,
   getDistributionProfile,
 } from '../../model/commands/distributions.ts';
-import { noEtcdAdvice, noEtcdText } from '../../model/view/failed-discovery.ts';
+import { noEtcdAdvice } from '../../model/view/failed-discovery.ts';
 import { deferredFs } from '../../system/guarded-fs/deferred-fs.ts';
 import { pathExists } from '../../system/regular-file.ts';
 import { tryOr } from '../../system/try-or.ts';
@@ -176,7 +176,7 @@ export function explainFailedDiscovery(candidates: readonly Candidate[], hostRoo
   if (!canSeePath(visibility, hostRoot)) return explainInvisible(visibility, "the host's files");
   const withoutEtcd = findFirst('not-etcd');
   if (withoutEtcd?.outcome.state === 'not-etcd') return withoutEtcd.outcome.reason;
-  return `${noEtcdText}: ${noEtcdAdvice}`;
+  return noEtcdAdvice;
 }
 
 /** These remain after an operator has stopped etcd by moving its manifest away. */

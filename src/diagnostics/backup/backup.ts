@@ -223,7 +223,7 @@ function buildNextSteps({ distribution, dataDir }: EtcdLocation, view: ClusterVi
   const steps =
     view === undefined || member === undefined
       ? [
-          `All members are unreachable, so no snapshot can be taken. Copy ${dataDir ?? 'the data directory of each member'} before you change anything.`,
+          `etcdoc cannot reach any member's API, so it cannot take a snapshot. If etcd is down, copy ${dataDir ?? 'the data directory of each member'} before you change anything.`,
         ]
       : addManualSteps([prefixStep('Take one now', createCommands(distribution, {}, view).snapshot(member))]);
   return [...steps, 'Test a restore on another host regularly. Nothing else proves that a backup works.'];

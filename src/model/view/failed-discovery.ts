@@ -14,7 +14,7 @@ export const noEtcdAdvice = `run etcdoc on a control-plane node, ${remoteAdvice}
 
 /** Says why etcd's API is out of reach and what to do, if the reason is that discovery found no usable settings. */
 export function explainFailedSetup(view: Pick<ClusterView, 'isEtcdAbsent' | 'fallbackReason'>): string | undefined {
-  return view.isEtcdAbsent ? `${noEtcdText}: ${noEtcdAdvice}` : view.fallbackReason;
+  return view.isEtcdAbsent ? `${noEtcdText}; ${noEtcdAdvice}` : view.fallbackReason;
 }
 
 export const partialViewText = "Only this host's member is visible.";

@@ -168,7 +168,9 @@ describe('discovery has lower precedence than explicit settings', () => {
   test('falls back to the default endpoint and the metrics page that needs no certificate', async () => {
     expect(await plan({}, {}, empty)).toMatchObject({
       endpoints: ['http://127.0.0.1:2379'],
-      origin: expect.stringMatching(/^the default, because discovery found no etcd: no etcd was found on this host/),
+      origin: expect.stringMatching(
+        /^the default, because discovery found no etcd: run etcdoc on a control-plane node/,
+      ),
       metricsUrls: ['http://127.0.0.1:2381/metrics'],
       certificateFiles: [],
     });

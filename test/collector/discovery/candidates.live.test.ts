@@ -95,7 +95,7 @@ describe('a candidate that exists but cannot be used', () => {
   test('nothing at all', () => {
     expect(discoverAll().chosen).toBeUndefined();
     expect(explainFailedDiscovery(discoverAll().candidates)).toBe(
-      'no etcd was found on this host: run on a control-plane node, or pass --endpoints or --kubeconfig',
+      'run etcdoc on a control-plane node, pass --endpoints or --kubeconfig, or try etcdoc demo',
     );
   });
 });

@@ -62,7 +62,7 @@ const expectedResults: readonly (readonly [words: string, ending: Partial<Proces
   ['etcdoc diagnose disk', { code: 3, stdout: expect.stringContaining("etcd's data directory was not found") }],
   ['etcdoc diagnose logs', { code: 3, stdout: expect.stringContaining('no etcd log line could be read') }],
   ['^etcdoc diagnose writers', { code: 3, stderr: expect.stringContaining('all members are unreachable') }],
-  ['etcdoc discover', { code: 1, stdout: expect.stringContaining('no etcd was found on this host') }],
+  ['etcdoc discover', { code: 1, stdout: expect.stringContaining('no etcd found: run etcdoc on a') }],
 ];
 
 /** Only the commands that call etcdctl run again with the second release. */

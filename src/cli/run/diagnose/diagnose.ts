@@ -78,11 +78,13 @@ export async function runDiagnoseCommand(
     const progress = openProgress();
     progress.show('checking the cluster ...');
     const observation = observeCluster(connection, { windowSeconds: flags.window, thresholds }, chosen);
-    const { view, problem } = await raceAbort(cancelled, observation).finally(progress.clear);
+    const { view, problem, isEtcdAbsent } = await raceAbort(cancelled, observation).finally(progress.clear);
     if (problem !== undefined && chosen.every(({ needs }) => needs === 'members')) {
       printError(problem);
       return 3;
     }
+    // The diagnostics still run, because a host can keep the logs or backups of an etcd.
+    if (problem !== undefined && isEtcdAbsent && (file ?? logFiles ?? flags.backups) === undefined) printError(problem);
     const input = {
       view,
       connection,
@@ -165,7 +167,11 @@ async function loadBaseline(file: string) {
   return (await import('../../../diagnostics/keyspace/read-baseline.ts')).readKeyspaceBaseline(file);
 }
 
-type Observation = { readonly view?: ClusterView | undefined; readonly problem?: string | undefined };
+type Observation = {
+  readonly view?: ClusterView | undefined;
+  readonly problem?: string | undefined;
+  readonly isEtcdAbsent?: boolean | undefined;
+};
 
 /** Returns the current view, or the reason why no member was reachable. */
 async function observeCluster(
@@ -190,7 +196,7 @@ async function observeCluster(
   try {
     const view = await sampleFeed(feed, options);
     if (view !== undefined && view.members.length > 0) return { view, problem: view.fallbackReason };
-    return { problem: explainNoMember(view, connection.endpoints) };
+    return { problem: explainNoMember(view, connection.endpoints), isEtcdAbsent: view?.isEtcdAbsent };
   } catch (error) {
     // An unusable certificate does not prevent reading the host's files.
     if (!hostOnly) throw error;
