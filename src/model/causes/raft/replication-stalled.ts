@@ -50,19 +50,19 @@ function explainStalledMember(context: CauseContext, member: MemberView): Possib
   const { quorum } = context.view;
   const stallSeconds = member.readings.standstillSeconds.value ?? 0;
   const reason = diagnoseStall(context, member, stallSeconds);
-  const duration = formatObservedDuration(context.moment, stallSeconds);
+  const symptom = `${member.label} has stored no new entry for ${formatObservedDuration(context.moment, stallSeconds)}`;
   return {
     about: member,
     confidence: reason.kind === undefined ? 'medium' : 'high',
-    headline: `${member.label} has stored no new entry for ${duration}${headlines[reason.kind ?? 'unknown']}.`,
-    brief: `${member.label} has stored no new entry for ${duration}`,
+    headline: reason.kind ? `${symptom}: ${reasonTexts[reason.kind]}.` : `${symptom} while the others advance.`,
+    brief: reason.kind ? `${member.label} is stalled: ${reasonTexts[reason.kind]}` : symptom,
     effect: `Reads and writes work, but not through ${member.label}.${quorum.canLose === 0 ? ' If one more voter fails, writes stop.' : ''}`,
     holdsVoters: true,
     // Its clients also block if its database is on the same disk.
     support: getFindings(context, ['no-new-entry', 'member-down'], member.id),
     ownConsequences: memberConsequences,
     consequences: hasIssue(member, 'old-term') ? ['quorum-margin', 'split-view'] : ['quorum-margin'],
-    // The headline already has the reason.
+    // Both forms of the headline have the reason.
     evidence: [
       detail(reason.text),
       ...reason.evidence,
@@ -72,11 +72,10 @@ function explainStalledMember(context: CauseContext, member: MemberView): Possib
   };
 }
 
-const headlines = {
-  lost: ': packets from the leader are lost',
-  mtu: ': large packets are dropped (MTU)',
-  disk: ': fdatasync hangs on its disk',
-  unknown: ' while the others advance',
+const reasonTexts = {
+  lost: 'packets from the leader are lost',
+  mtu: 'large packets are dropped (MTU)',
+  disk: 'fdatasync hangs on its disk',
 } as const;
 
 type ClusterStall = {
