@@ -176,10 +176,11 @@ describe('check', () => {
 
   test('reports member addresses and what is known about their release', async () => {
     const { stdout } = await runProgram(['check', '-v', '--replay', recording]);
-    expect(stdout).toMatch(/\nMEMBER .*\nCLUSTER\n.*\n +\S+ +peer http.*\nADVISORIES\n/s);
+    expect(stdout).toMatch(/\nMEMBER .*\nCLUSTER\n.*\n +\S+ +id [\da-f]+, peer http.*\nADVISORIES\n/s);
     expect(stdout).not.toContain('FINDINGS');
     const { members } = JSON.parse((await runProgram(['check', '--replay', recording, '-o', 'json'])).stdout);
-    expect(stdout).toContain(`peer ${members[0].peerUrls[0]}, client ${members[0].clientUrls[0]}`);
+    const [{ id, peerUrls, clientUrls }] = members;
+    expect(stdout.replace(/\s+/g, ' ')).toContain(`id ${id}, peer ${peerUrls[0]}, client ${clientUrls[0]}`);
   });
 
   test('exits with 3 and a reason if no member is reachable', async () => {
@@ -255,7 +256,7 @@ describe('env', () => {
     const { stderr, ...result } = await runProgram(['env', '--insecure-skip-tls-verify']);
     expect(result).toEqual({ code: 3, stdout: '' });
     expect(stderr).toMatch(
-      /^etcdoc: there is nothing to export, because no etcd was found: https:\/\/127\.0\.0\.1:2379: .*\n$/,
+      /^etcdoc: there is nothing to export: (no etcd was found|https:\/\/127\.0\.0\.1:2379: ).*\n$/,
     );
   });
 

@@ -63,7 +63,7 @@ test('reports a closed pipe and a full disk as failures', async () => {
   );
   const full = await runShell('snapshot "$@" > /dev/full');
   expect(full.codes).toBe('1');
-  expect(full.stderr).toContain('no space left on device');
+  expect(full.stderr.replace(/\s+/g, ' ')).toContain('no space left on device');
 });
 
 test('refuses to write to a terminal', async () => {

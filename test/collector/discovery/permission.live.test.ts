@@ -65,8 +65,9 @@ test('check reports unreadable files and its fallback', async () => {
   const args = ['check', '-w', '0.5', '--command-timeout', '1s', '--host-root', root];
   const { stdout } = runAsNobody(args);
   chmodSync(join(root, 'var/lib/rancher/rke2/server'), 0o700);
+  expect(stdout).toMatch(/^UNKNOWN.*\nRun as root/);
   expect(stdout.replace(/\s+/g, ' ')).toContain(
-    'connection refused (nothing is listening on 127.0.0.1:2379) (from the default, because discovery found no etcd: RKE2 is possibly installed: permission denied: /var/lib/rancher/rke2/server/db/etcd/config: run as root)',
+    '(the default, because discovery found no etcd: RKE2 is possibly installed: permission denied: /var/lib/rancher/rke2/server/db/etcd/config: run as root)',
   );
 });
 

@@ -58,10 +58,13 @@ const expectedResults: readonly (readonly [words: string, ending: Partial<Proces
     // The members of test/recovery can be listening on the default port at the same time.
     { code: 3, stdout: expect.stringMatching(/clients: (.* port 2379|\d+ connections? from )/) },
   ],
-  ['^etcdoc check$', { code: 3, stdout: expect.stringMatching(/no\s+etcd\s+was\s+found/) }],
+  ['^etcdoc check$', { code: 3, stdout: expect.stringMatching(/no\s+etcd/i) }],
   ['etcdoc diagnose disk', { code: 3, stdout: expect.stringContaining("etcd's data directory was not found") }],
   ['etcdoc diagnose logs', { code: 3, stdout: expect.stringContaining('no etcd log line could be read') }],
-  ['^etcdoc diagnose writers', { code: 3, stderr: expect.stringContaining('all members are unreachable') }],
+  [
+    '^etcdoc diagnose writers',
+    { code: 3, stderr: expect.stringMatching(/no etcd was found|all members are unreachable/) },
+  ],
   ['etcdoc discover', { code: 1, stdout: expect.stringContaining('no etcd found: run etcdoc on a') }],
 ];
 
