@@ -21,7 +21,7 @@ type HostEvidence = {
   readonly logs: readonly string[];
   /** The failures that etcd outlived, or that are another etcd's. */
   readonly ignored: readonly LogLine[];
-  /** Set for a line whose meaning, disk or time is uncertain. It rules out OK, but is no warning. */
+  /** Set for a line whose meaning, disk or time is uncertain. It rules out OK without raising a warning. */
   readonly doubt: string | undefined;
 };
 

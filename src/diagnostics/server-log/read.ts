@@ -141,7 +141,7 @@ export async function* readServerLog(
         if (!related.has(name) && isRelatedLine(input, entry !== undefined)) related.add(name);
         if (entry === undefined) return;
         previousAt = getEntryTime(entry) ?? previousAt;
-        if (!isOnlyDoubt(entry)) lastAt = Math.max(lastAt, previousAt ?? 0);
+        if (!isInconclusive(entry)) lastAt = Math.max(lastAt, previousAt ?? 0);
         if (isAlwaysUsed(entry)) withLines.add(name);
         emit({ entry, log: name, origin: getOrigin(input), at: previousAt });
       };
@@ -151,7 +151,7 @@ export async function* readServerLog(
   if (files !== undefined && requested !== undefined && 'seconds' in requested) {
     const canReadAgain = sources.every(({ bytes }) => bytes !== undefined);
     const tailWindow = createTailWindow(requested.seconds * 1000, canReadAgain, tally.add, drop);
-    read = yield* readAll((located) => tailWindow.add(located, located.at, !isOnlyDoubt(located.entry)));
+    read = yield* readAll((located) => tailWindow.add(located, located.at, !isInconclusive(located.entry)));
     const tail = tailWindow.finish();
     [since, end] = [tail.since, keepFinite(tail.end)];
     if (tail.needsReread && !signal.aborted) {
@@ -192,7 +192,7 @@ const parseEvent = (line: OtherLine, units: readonly string[]): ServiceEvent | u
 
 const getEntryTime = (entry: LocatedEntry['entry']) => ('line' in entry ? entry.line.at : entry.at);
 
-const isOnlyDoubt = (entry: LocatedEntry['entry']): boolean =>
+const isInconclusive = (entry: LocatedEntry['entry']): boolean =>
   entry.kind === 'host' && (entry.line.report === 'disk' || entry.line.report === 'mention');
 
 const isAlwaysUsed = (entry: LocatedEntry['entry']): boolean =>

@@ -56,7 +56,7 @@ function readKernelLine(entry: OtherEntry): HostLine | undefined {
   return toHostLine({ ...entry, text: text.slice(header.length), at }, 'kernel', 'the kernel');
 }
 
-/** These log nothing about a service while it runs, so a line counts in any words. */
+/** These log nothing about a service while it runs, so any line counts, whatever its wording. */
 const quietSupervisors = /^(?:systemd(?:-coredump|-oomd)?|supervisord|earlyoom|monit)$/;
 /** These also log routine work on a running container, so a line has to report a failure or a stop. */
 const containerSupervisors = /^(?:kubelet|containerd|dockerd|crio|podman)$/;
