@@ -41,7 +41,7 @@ function checkShortfall({ label, shortfall }: MemberView): Refusal | undefined {
   if (shortfall === undefined) return undefined;
   const reason = describeShortfall(shortfall, label);
   if (!isOverdue(shortfall)) return wait('node-not-ready', reason, 'wait until that node is back, then try again');
-  const remedy = `check the ${joinNames(shortfall.programs)} on ${label}, or reboot that node`;
+  const remedy = `check the ${joinNames(shortfall.programs) || 'kubelet'} on ${label}, or reboot that node`;
   return no('node-not-ready', reason, remedy, shortfall.seconds < timings.rebootSeconds);
 }
 

@@ -5,6 +5,7 @@ import { timings } from '../core/timings.ts';
 import { getDowntimeSeconds, isMaintenanceOpen, type NodeMaintenance } from '../history/node-maintenance.ts';
 import { sumWriteOutage } from '../history/write-availability.ts';
 import { isVoter } from '../view/quorum.ts';
+import { hasOnlyMetrics } from '../view/service.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { inferUnseenSteps, wasSeenLate } from './unseen-steps.ts';
 
@@ -35,8 +36,11 @@ const idleMs = 15 * 60_000;
 /** Returns the maintenance that is in progress or has just ended. */
 export function findRecentMaintenance(view: ClusterView): RollingMaintenance | undefined {
   const voters = view.members.filter(isVoter);
+  const { nodeSteps = [] } = view;
+  const isNotBack = ({ memberId, isUnconfirmed }: NodeMaintenance) =>
+    isUnconfirmed && voters.some(({ id, shortfall }) => id === memberId && shortfall);
   // Ignore a cordon that was reverted before anything happened.
-  const observed = view.nodeSteps?.filter((entry) => isMaintenanceOpen(entry) || isFinished(entry)) ?? [];
+  const observed = nodeSteps.filter((entry) => isMaintenanceOpen(entry) || isFinished(entry) || isNotBack(entry));
   const inferred = listUnseenSteps(voters, observed);
   const all = [...inferred, ...observed].sort((a, b) => a.seenAt - b.seenAt);
   const { steps, since, lastAt, previous } = findLastWindow(all, voters, view.at);
@@ -45,6 +49,8 @@ export function findRecentMaintenance(view: ClusterView): RollingMaintenance | u
   const isComplete = done.length === voters.length && ![...steps.values()].some(isMaintenanceOpen);
   const endsAt = isComplete ? lastAt : lastAt + idleMs;
   if (steps.size === 0 || view.at > (finished.length === voters.length ? lastAt : endsAt) + idleMs) return undefined;
+  // A later node has gone down, so the next maintenance has begun.
+  if (isComplete && nodeSteps.some(({ seenAt, isUnconfirmed }) => isUnconfirmed && seenAt > lastAt)) return undefined;
   // Without any cordon, the reboots of only some nodes can have been failures.
   if (observed.length === 0 && (finished.length < voters.length || voters.length === 1)) return undefined;
   // The boundary between two windows is certain only if the first was watched, and its last node is not repeated.
@@ -213,9 +219,8 @@ function describeImpact(view: ClusterView, { since, steps }: RollingMaintenance,
   const { failedSeconds, unknownSeconds } = sumWriteOutage(view.writeAvailability ?? [], since, endedAt);
   if (failedSeconds > 0) return `writes stopped for ${formatDuration(failedSeconds)}`;
   const includedLeader = [...steps.values()].some((node) => node.wasLeader);
-  // A kubeconfig shows no alarms, which stop writes too.
-  if (view.kubernetes || unknownSeconds > (includedLeader ? timings.failoverSeconds : 0))
-    return 'etcdoc did not see all of it';
+  if (unknownSeconds > (includedLeader ? timings.failoverSeconds : 0)) return 'etcdoc did not see all of it';
+  if (hasOnlyMetrics(view)) return 'no write outage was seen';
   return `writes ${includedLeader ? 'paused only for leader elections' : 'never stopped'}`;
 }
 

@@ -4,12 +4,14 @@ import { formatClock, hourMs } from '../../util/time.ts';
 import { findCordonConflict, listPlannedAbsences } from '../checks/host/nodes.ts';
 import { isPresent } from '../core/step.ts';
 import { getDowntimeSeconds, isRebootInDoubt, isStillDown, type NodeMaintenance } from '../history/node-maintenance.ts';
+import { hasResponded, isReconnecting } from '../sample/access.ts';
 import type { PodScanSample } from '../sample/kubernetes-sample.ts';
 import { isUnavailable } from '../view/member-state.ts';
 import { describeShortfall, isOverdue, type NodeShortfall } from '../view/node-return.ts';
 import { listMissingVoters } from '../view/quorum.ts';
 import {
   findOpenMaintenance,
+  findShortfallAfterReboot,
   formatRebootDowntime,
   formatRebootProgress,
   isDrainUnfinished,
@@ -88,9 +90,9 @@ function findStage(view: ClusterView): MaintenanceStage | undefined {
   if (current === undefined) return describeBetweenNodes(view, maintenance);
   const context = { view, next: maintenance.next, ...current };
   if (isStillDown(current.steps)) return describeWhileDown(context);
-  const { shortfall } = current.member;
-  if (shortfall && current.steps.backAt !== undefined && !isDrainUnfinished(current.member, current.steps))
-    return describeNotBack(view, current.member, shortfall);
+  const shortfall = findShortfallAfterReboot(current.member, current.steps);
+  if (shortfall && !isDrainUnfinished(current.member, current.steps))
+    return describeNotBack(view, current.member, shortfall, current.steps);
   if (!isRebootInDoubt(current.steps))
     return current.steps.backAt === undefined ? describeBeforeReboot(context) : describeAfterReboot(context);
   return isDrainUnfinished(current.member, current.steps) ? describeBeforeReboot(context) : describeDoubt(context);
@@ -127,15 +129,14 @@ function describeBeforeReboot({ view, member, steps }: NodeContext): Maintenance
   const left = `${hasAllPods ? '' : 'at least '}${plural(podsLeft, '# pod is', '# pods are')} left`;
   // Pod names are too long for the headline.
   const names = lastPods.length > 0 && `Still on the node: ${joinNames(lastPods)}.`;
+  const advice = evictedAt === undefined ? `Drain ${label} before any reboot.` : `Do not reboot ${label} yet.`;
+  const blocked = toBlockedSignal(view, drain);
   return {
     headline: `${state}: ${left}.`,
     brief: state,
     detail: [names, scan, detail ?? eviction].filter(Boolean).join(' '),
-    goOn: waitOnNode(
-      view,
-      member,
-      evictedAt === undefined ? `Drain ${label} before any reboot.` : `Do not reboot ${label} yet.`,
-    ),
+    // The end of the drain does not lift a refusal.
+    goOn: blocked?.answer === 'no' ? blocked : waitOnNode(view, member, advice),
   };
 }
 
@@ -202,15 +203,22 @@ function describeDoubt({ view, member, steps }: NodeContext): MaintenanceStage {
   };
 }
 
-function describeNotBack(view: ClusterView, member: MemberView, shortfall: NodeShortfall): MaintenanceStage {
+function describeNotBack(
+  view: ClusterView,
+  member: MemberView,
+  shortfall: NodeShortfall,
+  steps: NodeMaintenance | undefined,
+): MaintenanceStage {
   const named = describeShortfall(shortfall, member.label);
   const keep = listKeepOthersForms(view, member);
   const [text = `Fix ${member.label} first.`, ...shorter] = [
     ...keep.map((form) => `${form}: ${named}.`),
     ...keep.map((form) => `${form}.`),
   ];
+  const isRunning = hasResponded(member.sample) || isReconnecting(member.sample);
+  const etcd = `etcd is ${steps?.backAt === undefined ? 'running' : 'back'} on ${member.label}`;
   return {
-    headline: `etcd is back on ${member.label}, but ${describeShortfall(shortfall)}.`,
+    headline: isRunning ? `${etcd}, but ${describeShortfall(shortfall)}.` : `${capitalize(named)}.`,
     brief: capitalize(named),
     goOn: isOverdue(shortfall) ? { word: 'STOP', text, shorter } : keepOthersUntil(view, member, 'is fully back'),
   };
@@ -236,7 +244,7 @@ function describeAfterReboot({ view, member, steps, next }: NodeContext): Mainte
 function describeBetweenNodes(view: ClusterView, maintenance: RollingMaintenance): MaintenanceStage | undefined {
   const { done, next, steps, doubt, unseen } = maintenance;
   const notBack = view.members.find(({ id, shortfall }) => steps.has(id) && shortfall);
-  if (notBack?.shortfall) return describeNotBack(view, notBack, notBack.shortfall);
+  if (notBack?.shortfall) return describeNotBack(view, notBack, notBack.shortfall, steps.get(notBack.id));
   if (next === undefined) return undefined;
   const notRestarted = describeNotRestarted(maintenance);
   const count = `${doubt ? 'At least ' : ''}${done.length} of ${view.quorum.voters} nodes ${plural(done, 'is', 'are')} done.`;

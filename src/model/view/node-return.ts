@@ -1,18 +1,18 @@
 import { joinNames, plural } from '../../util/format.ts';
 import { timings } from '../core/timings.ts';
 import { maxMaintenanceSeconds } from '../history/cordoned-nodes.ts';
-import { listEpisodes } from '../history/episodes.ts';
+import { type Episode, isDowntime, listEpisodes } from '../history/episodes.ts';
 import { type LeaseRenewals, leaseReadDelayMs } from '../history/lease-renewals.ts';
-import type { Moment } from '../history/moment.ts';
+import type { ColumnDefinition, Moment } from '../history/moment.ts';
 import { getProcessAge } from '../history/process-start.ts';
-import { hasResponded } from '../sample/access.ts';
+import { hasResponded, lacksAddress } from '../sample/access.ts';
 import type { MemberSample } from '../sample/sample.ts';
 
 /** What is missing on a node whose etcd is running. */
 export type NodeShortfall = {
   /** The programs that do not renew their leases. Empty if the node is only not ready. */
   readonly programs: readonly ('kubelet' | 'API server')[];
-  /** How long they have had to renew. */
+  /** How long they have had to renew, or the node to become ready. */
   readonly seconds: number;
   /** They have not renewed since etcd restarted. */
   readonly isSinceRestart: boolean;
@@ -26,7 +26,8 @@ const leaseMs = 40_000;
  * renewed since etcd started. Ready alone can be left over from before a reboot. An unknown lease is not required.
  */
 export function findNodeShortfall(moment: Moment, member: MemberSample): NodeShortfall | undefined {
-  if (member.node === undefined || !hasResponded(member)) return undefined;
+  // A node that is not back also breaks the port-forward to its member.
+  if (member.node === undefined || !isPossiblyUp(member)) return undefined;
   const renewals = getRenewals(moment, member);
   // A program that stopped long before any maintenance is not expected back.
   const ifExpected = (mono = -Infinity) => (moment.secondsSince({ mono }) < maxMaintenanceSeconds ? mono : Infinity);
@@ -35,7 +36,8 @@ export function findNodeShortfall(moment: Moment, member: MemberSample): NodeSho
   const validFrom = moment.mono - leaseMs - Math.max(leaseReadDelayMs, moment.sample.intervalSeconds * 1000);
   const lacksKubelet = kubelet < startedMono || (kubelet < validFrom && canRenew(moment, validFrom));
   const lacksApiServer = apiServer < Math.max(startedMono, validFrom);
-  if (!lacksKubelet && !lacksApiServer) return member.node.ready === false ? notReady : undefined;
+  if (!lacksKubelet && !lacksApiServer)
+    return member.node.ready === false ? measureNotReady(moment, member) : undefined;
   const renewedMono = Math.min(kubelet, apiServer);
   return {
     programs: [...(lacksKubelet ? (['kubelet'] as const) : []), ...(lacksApiServer ? (['API server'] as const) : [])],
@@ -57,14 +59,26 @@ export function describeShortfall(shortfall: NodeShortfall, label?: string): str
   return `${subject} ${plural(programs, 'has an expired lease', 'have expired leases')}`;
 }
 
-const notReady: NodeShortfall = { programs: [], seconds: 0, isSinceRestart: false };
+const isPossiblyUp = (member: MemberSample): boolean => hasResponded(member) || lacksAddress(member);
+
+const isUpButNotReady: ColumnDefinition = (moment, id) => {
+  const member = moment.member(id);
+  return Number(member?.node?.ready === false && isPossiblyUp(member));
+};
+
+/** Counts only until the node is overdue. */
+function measureNotReady(moment: Moment, { id }: MemberSample): NodeShortfall {
+  const column = moment.column(isUpButNotReady, id);
+  const seconds = moment.secondsWhile(({ sampleNumber }) => column.at(sampleNumber) === 1, timings.leaseOverdueSeconds);
+  return { programs: [], seconds, isSinceRestart: false };
+}
 
 export const getRenewals = (moment: Moment, { id }: MemberSample): LeaseRenewals =>
   moment.memberChanges(id, 'renewals').at(-1)?.value ?? {};
 
 /** The latest time at which etcd can have started, in elapsed ms. -Infinity if nothing suggests a restart. */
 function findStart(moment: Moment, { id, metrics, status }: MemberSample): number {
-  const restart = listEpisodes(moment, id).findLast(({ outcome }) => outcome === 'restarted');
+  const restart = listEpisodes(moment, id).findLast(canBeRestart);
   const observed = restart ? (restart.end ?? moment).mono : -Infinity;
   if (metrics !== undefined) return Math.max(observed, moment.mono - getProcessAge(metrics, moment.at) * 1000);
   // The holder of the lock can have restarted just before etcdoc connected.
@@ -73,6 +87,10 @@ function findStart(moment: Moment, { id, metrics, status }: MemberSample): numbe
     ? (status?.connectedMono ?? observed)
     : observed;
 }
+
+/** Without metrics, the reboot of a cordoned node can stay unconfirmed. */
+const canBeRestart = (episode: Episode): boolean =>
+  episode.outcome === 'restarted' || (episode.wasCordoned && isDowntime(episode) && episode.outcome !== 'same-process');
 
 /** Without an API server no kubelet can renew, so an expired lease says nothing about its node. */
 const canRenew = (moment: Moment, validFrom: number): boolean =>

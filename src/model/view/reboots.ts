@@ -6,6 +6,7 @@ import {
   type NodeMaintenance,
 } from '../history/node-maintenance.ts';
 import { findLabelById, isLearner } from '../sample/access.ts';
+import type { NodeShortfall } from './node-return.ts';
 import type { ClusterView, MemberView } from './view.ts';
 
 type RebootFacts = Pick<ClusterView, 'at' | 'members' | 'nodeSteps'>;
@@ -33,6 +34,20 @@ export const isRebooting = ({ findings }: Pick<ClusterView, 'findings'>, { id }:
 /** Whether pods are known to be left on the member's node. An upgrade does not always drain it. */
 export const isDrainUnfinished = ({ sample }: MemberView, { isUpgrade }: NodeMaintenance): boolean =>
   !isUpgrade && (sample.node?.podsLeft ?? 0) > 0;
+
+/**
+ * Returns what is missing on a node that has possibly been rebooted. That needs no proof of a restart, because a
+ * node that is not back hides the proof: it reports no boot, and its member's metrics can be out of reach.
+ */
+export function findShortfallAfterReboot(
+  { shortfall, sample }: MemberView,
+  steps: NodeMaintenance,
+): NodeShortfall | undefined {
+  if (shortfall === undefined) return undefined;
+  const { backAt, isUnconfirmed, seenAt, cordonedAt = 0 } = steps;
+  const canHaveMissedReboot = cordonedAt < seenAt && sample.metrics === undefined;
+  return backAt !== undefined || isUnconfirmed || canHaveMissedReboot ? shortfall : undefined;
+}
 
 /** The HEALTH column of text reports. A host that reboots as planned does not respond, but it is not hung. */
 export function formatHealth(view: ClusterView, member: MemberView): string {

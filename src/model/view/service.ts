@@ -50,12 +50,14 @@ export function describeService(facts: Facts): string {
     case 'alarms-hidden':
       return 'Whether writes work is unknown: this user cannot read alarms.';
     case 'unknown':
-      // Metrics show no alarms, so they prove only the past.
-      if (facts.clusterId === undefined && facts.isLeaderWorking && isStoringWrites(facts))
+      if (hasOnlyMetrics(facts) && facts.isLeaderWorking && isStoringWrites(facts))
         return 'Writes were stored in the last few seconds.';
       return 'Whether writes work is unknown.';
   }
 }
+
+/** Metrics show no alarms, so they prove that some writes were stored, but not that all writes worked. */
+export const hasOnlyMetrics = ({ clusterId }: Pick<Facts, 'clusterId'>): boolean => clusterId === undefined;
 
 /** These fail for every client. Other TLS errors can be due to etcdoc's own certificate, CA file or address. */
 const serverFaults: ReadonlySet<ErrorCode | undefined> = new Set([

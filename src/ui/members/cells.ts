@@ -15,7 +15,12 @@ import type { MetricId } from '../../model/metrics/registry.ts';
 import { getMetricLevels } from '../../model/metrics/thresholds.ts';
 import { isOverdue } from '../../model/view/node-return.ts';
 import { isVoter } from '../../model/view/quorum.ts';
-import { isDrainUnfinished, isRebooting, measureRebootSeconds } from '../../model/view/reboots.ts';
+import {
+  findShortfallAfterReboot,
+  isDrainUnfinished,
+  isRebooting,
+  measureRebootSeconds,
+} from '../../model/view/reboots.ts';
 import type { ClusterView, MemberRole, MemberView } from '../../model/view/view.ts';
 import { fitText, measureWidth } from '../../text/width.ts';
 import { formatBytes, formatDuration, formatRatio, formatSeconds } from '../../util/format.ts';
@@ -174,7 +179,8 @@ function describeMissing({ shortfall }: MemberView): [string, Tone] {
 }
 
 function describeSteps(view: ClusterView, member: MemberView, steps: NodeMaintenance): [string, Tone] {
-  if (member.shortfall && (steps.backAt !== undefined || !isMaintenanceOpen(steps))) return describeMissing(member);
+  if (isMaintenanceOpen(steps) ? findShortfallAfterReboot(member, steps) : member.shortfall)
+    return describeMissing(member);
   if (!isMaintenanceOpen(steps)) return ['done', 'dim'];
   if (isStillDown(steps)) {
     const time = `${steps.wasAlreadyDown ? '>' : ''}${formatDuration(Math.round(measureRebootSeconds(view, steps)))}`;
