@@ -48,7 +48,7 @@ export function isFailingOnLiveHost(moment: Moment, member: MemberSample, state:
     ((isOldProcess || lacksPeers) && hasLasted(hasProcess, phaseSeconds)) ||
     (isOldProcess && hasLasted(servesOnlyMetrics, hangSeconds)) ||
     (isStarting({ state }, 'catching-up') && hasLasted(getsNoSnapshot, timings.joinSeconds)) ||
-    hasLasted(isHostUp, timings.bootSeconds)
+    hasLasted(isDownOnLiveHost, timings.bootSeconds)
   );
 }
 
@@ -118,7 +118,8 @@ const lacksClientPort = defineSign(
 /** A kubelet that runs is seen to renew its lease within this time. */
 const renewalSeconds = 25;
 
-const isHostUp = defineSign(
+/** 1 while the member is down on a host that is up. */
+export const isDownOnLiveHost: ColumnDefinition = defineSign(
   (member, moment) =>
     isRunning(member) ||
     (isConnectionRejected(member.statusError) && isDirect(member)) ||

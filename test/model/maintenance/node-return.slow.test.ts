@@ -94,7 +94,7 @@ test('a host that refuses connections is booting for three minutes, and has fail
     members: sample.members.map((member) => (member.status ? member : { ...member, statusError })),
   }));
   expect(watch(samples.slice(0, 95)).screen).toMatch(/^MAINTENANCE b is rebooting as planned/);
-  expect(watch(samples).screen).toMatch(/^AT RISK b is down\. \| STOP/);
+  expect(watch(samples).screen).toMatch(/^AT RISK b is down, but its host is up\. \| STOP/);
 });
 
 const withoutPage = (code: ErrorCode): Partial<MemberSample> => {

@@ -2,7 +2,13 @@ import { formatDuration } from '../../../util/format.ts';
 import { formatClock } from '../../../util/time.ts';
 import { findCordonConflict, findRebootBlocker } from '../../checks/host/nodes.ts';
 import type { Step } from '../../core/step.ts';
-import { findOpenMaintenance, findPlannedReboot, formatRebootProgress } from '../../view/reboots.ts';
+import { isDownOnLiveHost } from '../../view/failed-boot.ts';
+import {
+  findOpenMaintenance,
+  findPlannedReboot,
+  formatRebootDowntime,
+  formatRebootProgress,
+} from '../../view/reboots.ts';
 import type { MemberView } from '../../view/view.ts';
 import type { CauseContext, CauseDefinition, PossibleCause } from '../cause-definition.ts';
 import { getFindings } from '../evidence.ts';
@@ -66,12 +72,18 @@ export const nodesCordoned: CauseDefinition = {
 export function withFailedReboot(context: CauseContext, member: MemberView, cause: PossibleCause): PossibleCause {
   const steps = findPlannedReboot(context.view, member);
   if (steps === undefined) return cause;
-  const reason = findRebootBlocker(context.view, member) ?? 'it has not come back';
+  const { view, moment } = context;
+  const blocker = findRebootBlocker(view, member);
+  const hasBooted = blocker === undefined && isDownOnLiveHost(moment, member.id) === 1;
+  const reason = blocker ?? (hasBooted ? 'etcd has not come back' : 'it has not come back');
+  const progress = hasBooted
+    ? `${formatRebootDowntime(view, steps)}, but its host is up`
+    : formatRebootProgress(view, steps);
   return {
     ...cause,
     confidence: cause.confidence === 'low' ? 'medium' : cause.confidence,
     severity: undefined,
-    headline: `${member.label} has been down ${formatRebootProgress(context.view, steps)}.`,
+    headline: `${member.label} has been down ${progress}.`,
     evidence: [`its node is cordoned for a reboot, but ${reason}`, ...cause.evidence],
   };
 }

@@ -124,7 +124,8 @@ const wordings: Readonly<Record<ConclusionId, (given: Case) => Wording>> = {
   }),
   'not-running': (given) => {
     const { process, node, failure } = given.witnesses;
-    const hostState = node === 'renewing' && failure === 'closed' ? ', but its host is up' : '';
+    const hasLiveHost = node === 'renewing' || given.member.failsOnLiveHost;
+    const hostState = hasLiveHost && failure === 'closed' ? ', but its host is up' : '';
     return {
       state: failure === 'lost-by-peers' ? 'is down or cut off from the other members' : `is down${hostState}`,
       proof:
