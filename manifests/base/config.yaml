@@ -18,3 +18,8 @@ data:
       listen: ':8080'
       # The daemons find each other through the headless Service, so that only one of them reports cluster-wide alerts.
       peers: etcdoc
+    thresholds:
+      checks:
+        # This daemon cannot see cordons, so it waits for an ordinary restart of its etcd to finish.
+        member-down: { for: 2m }
+        stale: { for: 2m }

@@ -1,3 +1,4 @@
+import { isLoopback } from '../../../util/address.ts';
 import { formatDuration } from '../../../util/format.ts';
 import { capitalize } from '../../../util/strings.ts';
 import { isOnlyMemberDown } from '../../checks/host/local-node.ts';
@@ -47,7 +48,7 @@ export const clusterUnreachable: CauseDefinition = {
     const general: PossibleCause = {
       confidence: failure === 'closed' ? 'medium' : 'low',
       severity: 'critical',
-      headline: `${capitalize(describeUnreachable(context, failed))}.`,
+      headline: `${capitalize(describeUnreachable(context, failed), ['etcd'])}.`,
       effect: isClusterDown ? clusterDownEffect : 'The state of etcd is unknown.',
       dont: 'restore a snapshot or delete data before you have tried to start the members',
       support,
@@ -169,11 +170,10 @@ function classifyFailure(failed: readonly FailedTarget[]): ConnectFailure {
 
 function describeUnreachable({ view, moment }: CauseContext, failed: readonly FailedTarget[]): string {
   if (isOnlyMemberDown(moment)) return 'the only member is not running';
-  if (view.members.length > 0 && (view.clusterId !== undefined || view.endpoints.length === 0))
-    return failed.length === 1 ? 'the only member is unreachable' : `all ${failed.length} members are unreachable`;
-  return failed.length === 1
-    ? 'the endpoint is unreachable, and other members are unknown'
-    : `all ${failed.length} endpoints are unreachable`;
+  const [first] = failed;
+  if (failed.length > 1) return `all ${failed.length} ${first?.member ? 'members' : 'endpoints'} are unreachable`;
+  if (first?.member && view.clusterId !== undefined) return 'the only member is unreachable';
+  return `${first?.member ? `etcd on ${first.label}` : 'the endpoint'} is unreachable, and other members are unknown`;
 }
 
 /** For example, "2 refused: connection refused (...); 1 timed out: ...". */
@@ -211,7 +211,7 @@ function listSteps(context: CauseContext, failed: readonly FailedTarget[], failu
   if (first === undefined) return [];
   const { label, host, port } = first;
   const processSteps = [context.commands.processStatus(first), context.commands.logs(first)];
-  const isLocal = label === localHostLabel || first.member?.sample.host?.etcdProcess !== undefined;
+  const isLocal = isLoopback(host) || label === localHostLabel || first.member?.sample.host?.etcdProcess !== undefined;
   const networkStep = {
     where: 'from here and from another host',
     command: `nc -vz ${host} ${port}`,
