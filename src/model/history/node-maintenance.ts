@@ -157,7 +157,7 @@ function advanceMaintenance(
   const { isUpgrading, kubeletVersion = record.kubeletVersion } = now.node ?? {};
   const isUpgrade = isUpgrading || (record.kubeletVersion !== undefined && kubeletVersion !== record.kubeletVersion);
   return {
-    drainedAt: findDrainTime(record, now),
+    drainedAt: findDrainTime(record, initial, now),
     ...deriveSteps(initial, now),
     ...findReboot(initial, now),
     uncordonedAt,
@@ -186,9 +186,13 @@ function findReboot(initial: NodeMaintenance, { node }: Observation): Partial<No
   return { hasRebooted: backAt === undefined ? false : undefined };
 }
 
-/** A node is drained only when all its pods are known, and all are gone. */
-function findDrainTime(record: NodeMaintenance, { node, at }: Observation): number | undefined {
-  const isDrained = record.downAt === undefined && node?.hasAllPods && node.podsLeft === 0;
+/** A node is drained only when all its pods are known, and all are gone. After its restart, the time is unknown. */
+function findDrainTime(
+  record: NodeMaintenance,
+  initial: NodeMaintenance,
+  { node, at }: Observation,
+): number | undefined {
+  const isDrained = (record.downAt ?? initial.backAt) === undefined && node?.hasAllPods && node.podsLeft === 0;
   return record.drainedAt ?? (isDrained ? (node.evictedAt ?? at) : undefined);
 }
 

@@ -4,6 +4,7 @@ import type { Period } from '../../model/timeline/period/period.ts';
 import type { PeriodRow } from '../../model/timeline/period/period-timeline.ts';
 import { compareBadges, isProblemState, nameAbsence } from '../../model/timeline/period/period-timeline.ts';
 import { compareNames } from '../../model/view/members.ts';
+import { hasOnlyMetrics } from '../../model/view/service.ts';
 import { formatTimes, joinLabels, joinNames, plural } from '../../util/format.ts';
 import { formatPeriodTime, formatSpanLength, formatSpanTotal } from './format-time.ts';
 
@@ -60,18 +61,21 @@ function describeAbsentMembers({ timeline, to }: Period, { at, endedAt = to }: P
   return clauses.length === 0 ? '' : ` while ${joinNames(clauses)}`;
 }
 
-function describeService({ writes, gaps, leaderChanges, clientImpact, data, timeline }: Period): string {
+function describeService({ writes, gaps, leaderChanges, clientImpact, data, timeline, lastView }: Period): string {
   if (data.kind === 'rolled-back') return `Stored data was lost when ${describeRollback(data.rollback)}`;
   if (!writes.wasKnown) return 'It is unknown whether writes worked';
   const isUnobserved = timeline.some(({ badge }) => badge?.label === 'NO ANSWER');
   if (clientImpact.count > 0 && !isUnobserved) return `Clients were affected for ${formatSpanTotal(clientImpact)}`;
   if (writes.unknown.seconds > 0) return `For ${formatSpanTotal(writes.unknown)}, it is unknown whether writes worked`;
-  if (writes.unknown.count + gaps.count > 0) return 'No write outage was seen';
+  if (writes.unknown.count + gaps.count > 0 || hasOnlyMetrics(lastView)) return 'No write outage was seen';
   return leaderChanges > 0 ? 'Writes paused only for leader elections' : 'Writes never stopped';
 }
 
-function describeMaintenance({ nodeSteps, members, from, clientImpact }: Period): string {
-  const planned = nodeSteps.filter(({ isUnplanned, backAt = 0 }) => !isUnplanned && backAt > from);
+function describeMaintenance({ nodeSteps, members, from, clientImpact, timeline }: Period): string {
+  const troubled = timeline.filter(isProblem).map(({ memberId }) => memberId);
+  const planned = nodeSteps.filter(
+    ({ memberId, isUnplanned, backAt = 0 }) => !isUnplanned && backAt > from && !troubled.includes(memberId),
+  );
   // Next to an impact, the maintenance would read as its cause.
   if (planned.length === 0 || clientImpact.count > 0) return '';
   const names = joinLabels(members.filter(({ id }) => planned.some(({ memberId }) => memberId === id)));

@@ -246,13 +246,16 @@ function findEntry(entries: readonly TimelineEntry[], { source, short }: Diagnos
 const wasMerged = ({ endedAt, events }: TimelineEntry, entries: readonly TimelineEntry[]): boolean =>
   endedAt === undefined || entries.some((other) => other.events.some((event) => events.includes(event)));
 
-/** A planned reboot is both a maintenance and an episode, but gets one row. */
+/** A planned reboot is both a maintenance and an episode, but gets one row. A partial episode can end earlier. */
 function mergeReboots(rows: readonly PeriodRow[]): readonly PeriodRow[] {
   const merged = new Set(rows);
   for (const reboot of rows.filter(({ kind }) => kind === 'maintenance')) {
     const downtime = [...merged].find(
-      ({ kind, memberId, at, endedAt }) =>
-        kind === 'episode' && memberId === reboot.memberId && at === reboot.at && endedAt === reboot.endedAt,
+      ({ kind, memberId, at, endedAt, isPartial }) =>
+        kind === 'episode' &&
+        memberId === reboot.memberId &&
+        at === reboot.at &&
+        (isPartial || endedAt === reboot.endedAt),
     );
     if (downtime === undefined) continue;
     merged.delete(reboot);
