@@ -242,7 +242,7 @@ export const listRestartRefusals = (facts: Facts, member: MemberView): readonly 
 /** The restart risks are incomplete until the peer certificates and the files of `members` have been read. */
 export function checkPendingRisks(facts: Facts, members = facts.members): readonly Refusal[] {
   if (members.some(({ sample }) => sample.host?.isStartPending))
-    return [pending('start-pending', 'the files of the next start have not been read yet')];
+    return [pending('start-pending', "etcd's settings and files have not been read yet")];
   if (!facts.members.some(({ sample }) => sample.peerTls?.state === 'pending')) return [];
   return [pending('peer-tls-pending', 'the peer certificates have not been read yet')];
 }
