@@ -1,7 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { keepDataInMemory } from './data-in-memory.ts';
 import { selectByName } from './faults/catalogue.ts';
 import { buildIfStale } from './fresh-build.ts';
 import { drawPicture } from './picture/draw-scene.ts';
@@ -10,10 +9,9 @@ import { scenes } from './picture/scenes.ts';
 import { parseOrExit, printStatus } from './steps.ts';
 
 // Records real clusters under a load like that of Kubernetes, and draws the README's pictures from the recordings.
-// All scenes together take about ten minutes. They need strace and an idle machine.
-// picture.ts [slow-disk] [writers] [laptop] [maintenance] [--redraw] [--in-memory] [--recordings DIR] [--out DIR]
+// All scenes together take about ten minutes. They need strace, a C compiler and an idle machine.
+// picture.ts [slow-disk] [writers] [laptop] [maintenance] [--redraw] [--recordings DIR] [--out DIR]
 // --redraw draws the saved recordings again, which takes seconds.
-// --in-memory keeps slow-disk on tmpfs too, if the real disk is too slow to be healthy. Its charts are then flat.
 // The exit code is 1 if a scene failed or a picture shows a problem that its scene did not cause.
 
 const root = join(import.meta.dirname, '..');
@@ -22,7 +20,6 @@ const { values, selected } = parseOrExit('picture', () => {
     allowPositionals: true,
     options: {
       redraw: { type: 'boolean', default: false },
-      'in-memory': { type: 'boolean', default: false },
       recordings: { type: 'string', default: join(root, '.cache/pictures') },
       out: { type: 'string', default: join(root, 'docs') },
     },
@@ -30,7 +27,6 @@ const { values, selected } = parseOrExit('picture', () => {
   return { values, selected: selectByName(scenes, positionals) };
 });
 
-if (values['in-memory']) keepDataInMemory();
 if (!values.redraw) await buildIfStale();
 const recorded = values.redraw ? selected : await recordScenes(selected, values.recordings);
 let hasFailed = recorded.length < selected.length;

@@ -1,7 +1,7 @@
 import { createFakeKubernetes } from '../../test/lab/kubernetes-nodes.ts';
 import type { LabCluster } from '../../test/lab/lab-cluster.ts';
 import { waitForLeader } from '../../test/lab/leadership.ts';
-import type { LabMember } from '../../test/lab/member.ts';
+import { isRunning, type LabMember } from '../../test/lab/member.ts';
 import { sleep } from '../../test/lab/wait.ts';
 import type { Terminal } from '../../test/terminal/terminal.ts';
 import { faults } from '../faults/catalogue.ts';
@@ -17,6 +17,15 @@ export type NodeReboot = {
 };
 
 export const rebootMs = 30_000;
+
+/** Renews the node leases of the running members, as their kubelets would, until the returned function is called. */
+export function startKubelets(cluster: LabCluster): () => void {
+  const kubernetes = createFakeKubernetes(cluster);
+  const timer = setInterval(() => {
+    for (const { name } of cluster.members.filter(isRunning)) kubernetes.renewLease(name).catch(() => {});
+  }, 10_000);
+  return () => clearInterval(timer);
+}
 
 /** Drains and reboots each follower's node when the screen allows it. Returns while the second node is down. */
 export async function playMaintenance(cluster: LabCluster, terminal: Terminal): Promise<void> {

@@ -33,8 +33,8 @@ export async function recordScenes<T extends Scene>(scenes: readonly T[], direct
       printStatus(`${scene.name} failed: ${error instanceof Error ? error.message : error}`);
     }
   };
-  // The long scene on the disk runs beside the others. Three loaded clusters at once would overload two cores.
-  const lanes = Map.groupBy(clusters, ({ scene }) => scene.usesDisk).values();
+  // Three loaded clusters at once would overload two cores.
+  const lanes = Map.groupBy(clusters, (_, index) => index < clusters.length / 2).values();
   await Promise.all(
     Array.from(lanes, async (lane) => {
       for (const sceneCluster of lane) await record(sceneCluster);
@@ -53,9 +53,9 @@ const getTimesFile = ({ name }: Scene, directory: string): string => join(direct
 type SceneCluster<T> = { readonly scene: T; readonly cluster: LabCluster };
 
 async function startSceneCluster<T extends Scene>(scene: T): Promise<SceneCluster<T>> {
-  const inMemory = !scene.usesDisk && canKeepDataInMemory();
+  const inMemory = canKeepDataInMemory();
   const cluster = await startFaultCluster({
-    cluster: { version: '3.6', tls: 'mtls', inMemory, metricsUrls: scene.isFromLaptop === true },
+    cluster: { version: '3.6', tls: 'mtls', inMemory, disk: 'good', metricsUrls: scene.isFromLaptop === true },
     prepare: seedCluster,
   });
   return { scene, cluster };

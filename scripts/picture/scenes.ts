@@ -6,14 +6,12 @@ import type { Terminal } from '../../test/terminal/terminal.ts';
 import { faults } from '../faults/catalogue.ts';
 import { healthyHeadline, injectFault } from '../faults/fault.ts';
 import type { ClusterLoad } from './cluster-load.ts';
-import { playMaintenance } from './maintenance.ts';
+import { playMaintenance, startKubelets } from './maintenance.ts';
 import { extractHeadline, type Size } from './top.ts';
 
 /** A recorded run on a cluster of its own. `Name` lists the moments that it notes. */
 export type Script<Name extends string> = {
   readonly name: string;
-  /** A real disk gives the fsync charts a shape. Clusters that share a disk slow each other down, so the rest use tmpfs. */
-  readonly usesDisk?: true;
   /** `top` gets only a kubeconfig, for a stand-in API server that forwards to the real members. */
   readonly isFromLaptop?: true;
   /** Runs before the recording starts. */
@@ -54,7 +52,6 @@ export const scenes: readonly Scene[] = [
   {
     name: 'slow-disk',
     cause: 'slow-disk',
-    usesDisk: true,
     play: playSlowDisk,
     pictures: [
       {
@@ -144,9 +141,10 @@ async function playRunawayWriter({ cluster, terminal, note }: Stage): Promise<vo
 
 async function playReboots({ cluster, terminal, note }: Stage): Promise<void> {
   await createFakeKubernetes(cluster).addNodes();
+  const stopKubelets = startKubelets(cluster);
   await sleep(20_000);
   note('healthy');
-  await playMaintenance(cluster, terminal);
+  await playMaintenance(cluster, terminal).finally(stopKubelets);
 }
 
 export async function waitForHeadline(terminal: Terminal, pattern: RegExp): Promise<void> {

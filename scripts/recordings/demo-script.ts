@@ -1,11 +1,11 @@
 import { createFakeKubernetes } from '../../test/lab/kubernetes-nodes.ts';
 import type { LabCluster } from '../../test/lab/lab-cluster.ts';
 import { moveLeader } from '../../test/lab/leadership.ts';
-import { isRunning, type LabMember } from '../../test/lab/member.ts';
+import type { LabMember } from '../../test/lab/member.ts';
 import { sleep } from '../../test/lab/wait.ts';
 import { faults } from '../faults/catalogue.ts';
 import { healthyHeadline, injectFault } from '../faults/fault.ts';
-import { planNodeReboot, rebootMs } from '../picture/maintenance.ts';
+import { planNodeReboot, rebootMs, startKubelets } from '../picture/maintenance.ts';
 import { type Script, type Stage, waitForHeadline } from '../picture/scenes.ts';
 
 type DemoStage = Stage<string>;
@@ -25,10 +25,7 @@ async function prepareDemo(cluster: LabCluster): Promise<void> {
 async function playDemo(stage: DemoStage): Promise<void> {
   const { cluster, load, note } = stage;
   const [first, second, third] = cluster.members as [LabMember, LabMember, LabMember];
-  const kubernetes = createFakeKubernetes(cluster);
-  const kubelets = setInterval(() => {
-    for (const { name } of cluster.members.filter(isRunning)) kubernetes.renewLease(name).catch(() => {});
-  }, 10_000);
+  const stopKubelets = startKubelets(cluster);
   try {
     // The time before the first note fills the charts.
     await sleep(80_000);
@@ -45,7 +42,7 @@ async function playDemo(stage: DemoStage): Promise<void> {
     note('done');
     await sleep(lingerMs);
   } finally {
-    clearInterval(kubelets);
+    stopKubelets();
   }
 }
 

@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import { mkdtemp, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { removeAtExit } from './children.ts';
 import { createFieldDisk, type FieldDisk } from './field-disks.ts';
@@ -18,6 +18,18 @@ export async function prepareFieldDisk(disk: FieldDisk, directory: string, name:
     Uint32Array.from({ length: 2 ** 16 }, () => next() * 1e6),
   );
   return [await compiled, schedule];
+}
+
+/** Tries one delayed fdatasync. An old kernel or a sandbox rejects the filter, or never resumes the call. */
+export async function canSimulateDisk(): Promise<boolean> {
+  try {
+    compiled ??= compile();
+    const [program = '', schedule = ''] = await prepareFieldDisk('good', dirname(await compiled), 'probe');
+    await promisify(execFile)(program, [schedule, '/bin/sync', '--data', schedule], { timeout: 10_000 });
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 /** A cluster's own directory can be in /dev/shm, which containers mount with noexec. */

@@ -3,7 +3,9 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { canKeepDataInMemory } from '../../scripts/data-in-memory.ts';
 import { writeLenientConfig } from '../cli/check/run-check.ts';
+import { canSimulateDisk } from '../lab/delay-fsync.ts';
 import { eventually } from '../lab/wait.ts';
 import { countRespondingMembers } from '../terminal/screen-queries.ts';
 import { openTerminal } from '../terminal/terminal.ts';
@@ -23,6 +25,7 @@ test('without a terminal the demo prints three samples of a real cluster, exits 
   for (const name of ['cp-1', 'cp-2', 'cp-3'])
     expect(stdout.match(new RegExp(`^${name} .* ok `, 'gm'))).toHaveLength(3);
   expect(stderr).toMatch(/Starting three members of etcd 3\.\d+\.\d+ with mutual TLS on loopback/);
+  if (canKeepDataInMemory() && (await canSimulateDisk())) expect(stdout).not.toContain('0.99 ms');
   expect(listMarkedProcesses(mark)).toEqual([]);
 });
 
@@ -49,7 +52,7 @@ test('on a terminal the demo opens the UI; q and SIGTERM stop everything it star
       expect(terminal.alternateScreen).toBe(true);
       expect(listMarkedProcesses(mark).length).toBeGreaterThan(4);
       const directories = listLabDirectories(mark);
-      expect(directories.filter(existsSync)).toHaveLength(1);
+      expect(directories.filter(existsSync)).not.toEqual([]);
       if (end === 'q') terminal.send('q');
       else terminal.kill('SIGTERM');
       await terminal.exited;

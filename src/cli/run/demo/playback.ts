@@ -50,7 +50,7 @@ const scenes: readonly Scene[] = [
     steps: [
       ['firstNext', 2, firstNode],
       ['firstDraining', 6, firstNode],
-      ['firstDrained', 4, 'The drain has finished, so WAIT turns into GO.'],
+      ['firstDrained', 4, 'The drain has finished, so WAIT turns into YES.'],
       ['firstDown', 7, 'cp-2 reboots. It was drained, so this is no incident.'],
       ['firstBack', 9, 'cp-2 is back. The next node waits until that is safe.'],
       ['secondNext', 3, otherNode],
