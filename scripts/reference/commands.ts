@@ -1,7 +1,6 @@
 import type { Command, Option } from 'commander';
 import { createProgram } from '../../src/cli/command-line.ts';
 import { describeOption, type HelpSections, readHelp } from '../../src/cli/options/help.ts';
-import { connectionKeys } from '../../src/cli/options/settings.ts';
 import { diagnosticEntries } from '../../src/diagnostics/diagnostics.ts';
 import { type DiagnosticEntry, type DiagnosticPage, formatDiagnosticUsage } from '../../src/model/core/diagnostic.ts';
 import {
@@ -16,7 +15,6 @@ import {
   toMarkdown,
   wrapParagraph,
 } from './markdown.ts';
-import { renderSettings } from './settings.ts';
 
 export const commandBlocks: PageBlocks = {
   index: () =>
@@ -29,7 +27,6 @@ export const commandBlocks: PageBlocks = {
       ]),
     ),
   commands: () => joinParts(createProgram().commands.map(renderCommand)),
-  connection: () => renderSettings(connectionKeys, 'Flag'),
   diagnostics: () => joinParts(diagnosticEntries.map(renderDiagnostic)),
 };
 
@@ -45,7 +42,7 @@ function renderCommand(command: Command): string {
       command.registeredArguments.map((argument) => [code(argument.name()), toMarkdown(argument.description)]),
     ),
     renderOptions(own.filter((option) => !option.hidden)),
-    command.options.some(isConnectionOption) ? 'It also takes the [connection options](#connection-options).' : '',
+    command.options.some(isConnectionOption) ? 'It also takes the [connection options](config.md#connection).' : '',
     renderExamples(examples),
     ...notes.map((note) => wrapParagraph(toMarkdown(note))),
     renderHiddenOptions(own.filter((option) => option.hidden)),

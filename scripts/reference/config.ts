@@ -33,7 +33,7 @@ import { renderSettings } from './settings.ts';
 import { formatExact } from './thresholds.ts';
 
 export const configBlocks: PageBlocks = {
-  connection: () => renderSettings(connectionKeys, 'Config key'),
+  connection: () => renderSettings(connectionKeys),
   restart: () => {
     const fields = daemonFields.filter((field) => daemonSettings[field].reload === 'restart');
     const keys = codeList(fields.map((field) => allSettings[toSettingName(field)].config));
@@ -46,7 +46,7 @@ export const configBlocks: PageBlocks = {
       `etcdoc ignores these variables of etcdctl 2, with a warning: ${ignored}. Set these instead: ${current}.`,
     );
   },
-  daemon: () => renderSettings(daemonKeys, 'Config key'),
+  daemon: () => renderSettings(daemonKeys),
   outputs: () => renderTable(['Config key', 'Default', 'Description'], outputIds.flatMap(listOutputRows)),
   units: () =>
     renderTable(

@@ -2,16 +2,15 @@ import { getFlagName, listVariableNames } from '../../src/cli/options/read-setti
 import { allSettings, type SettingDefinition, type SettingKey } from '../../src/cli/options/settings.ts';
 import { code, codeList, optionalCode, renderTable, toMarkdown } from './markdown.ts';
 
-/** Renders one row for each setting. `firstColumn` is the name that the page's readers look up. */
-export function renderSettings(keys: readonly SettingKey[], firstColumn: 'Config key' | 'Flag'): string {
-  const secondColumn = firstColumn === 'Flag' ? 'Config key' : 'Flag';
+/** Renders one row for each setting. */
+export function renderSettings(keys: readonly SettingKey[]): string {
   return renderTable(
-    [firstColumn, secondColumn, 'Variables', 'Default', 'Description'],
+    ['Config key', 'Flag', 'Variables', 'Default', 'Description'],
     keys.map((key) => {
       const setting: SettingDefinition = allSettings[key];
-      const names = { 'Config key': code(setting.config), Flag: optionalCode(setting.flag) };
       const variables = codeList(listVariableNames(key));
-      return [names[firstColumn], names[secondColumn], variables, optionalCode(setting.default), describeSetting(key)];
+      const defaultValue = optionalCode(setting.default);
+      return [code(setting.config), optionalCode(setting.flag), variables, defaultValue, describeSetting(key)];
     }),
   );
 }

@@ -64,7 +64,7 @@ test('a page with a missing, unknown or repeated block is rejected', async () =>
 describe('the reference has every', () => {
   test.each(commands.map((command) => [command.name(), command] as const))('flag of %s', (name, command) => {
     const section = readSection('commands', `etcdoc ${name}`);
-    const linked = readSection('commands', section.includes('(#connection-options)') ? 'Connection options' : '');
+    const linked = readSection('config', section.includes('(config.md#connection)') ? 'Connection' : '');
     const diagnostics = readSection('commands', name === 'diagnose' ? 'Diagnostics' : '');
     const flags = command.options.map((option) => option.long ?? option.flags);
     const names = [...flags, ...command.registeredArguments.map((argument) => argument.name())];
