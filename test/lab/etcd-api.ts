@@ -100,6 +100,9 @@ export function createEtcdApi(channel: Channel, getToken: () => string | undefin
         [3, 100],
         [7, options.serializable ?? false],
       ]),
+    /** Calls `onResponse` whenever the member sends something about the key. Resolves when the watch ends. */
+    watch: (key: string, onResponse: () => void) =>
+      channel.stream('etcdserverpb.Watch/Watch', encodeMessage([[1, encodeMessage([[1, key]])]]), onResponse),
     delete: (key: string) => call('KV/DeleteRange', [[1, key]]),
     deleteRange: (prefix: string) =>
       call('KV/DeleteRange', [

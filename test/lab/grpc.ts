@@ -20,6 +20,8 @@ type CallOptions = { readonly deadlineMs?: number | undefined; readonly token?: 
 export type Channel = {
   /** Makes a unary call with an encoded message. Rejects with GrpcError. */
   readonly call: (method: string, request: Uint8Array, options?: CallOptions) => Promise<Uint8Array>;
+  /** Sends one message and keeps the stream open. Resolves when the stream has closed, for any reason. */
+  readonly stream: (method: string, request: Uint8Array, onData: () => void) => Promise<void>;
   readonly close: () => void;
 };
 
@@ -38,6 +40,15 @@ export function openChannel(url: string, tls: SecureClientSessionOptions | undef
   return {
     call: (method, request, options = {}) =>
       callUnary(ensureSession(), method, request, options, () => session?.destroy()),
+    stream: (method, request, onData) =>
+      new Promise((resolve) => {
+        const stream = ensureSession().request(toHeaders(method));
+        stream
+          .on('data', onData)
+          .on('error', () => stream.destroy())
+          .on('close', resolve);
+        stream.write(frame(request));
+      }),
     close: () => session?.destroy(),
   };
 }
@@ -51,13 +62,7 @@ function callUnary(
 ): Promise<Uint8Array> {
   const { deadlineMs = 5_000, token } = options;
   return new Promise((resolve, reject) => {
-    const headers = {
-      ':method': 'POST',
-      ':path': `/${method}`,
-      'content-type': 'application/grpc',
-      te: 'trailers',
-      'grpc-timeout': `${deadlineMs}m`,
-    };
+    const headers = { ...toHeaders(method), 'grpc-timeout': `${deadlineMs}m` };
     const stream = session.request(token === undefined ? headers : { ...headers, token });
     const chunks: Buffer[] = [];
     let status: IncomingHttpHeaders = {};
@@ -93,8 +98,19 @@ function callUnary(
           new GrpcError(Number(code), decodeURIComponent(String(status['grpc-message'] ?? `status ${String(code)}`))),
         );
     });
-    const prefix = Buffer.alloc(5);
-    prefix.writeUInt32BE(request.length, 1);
-    stream.end(Buffer.concat([prefix, request]));
+    stream.end(frame(request));
   });
+}
+
+const toHeaders = (method: string) => ({
+  ':method': 'POST',
+  ':path': `/${method}`,
+  'content-type': 'application/grpc',
+  te: 'trailers',
+});
+
+function frame(message: Uint8Array): Buffer {
+  const prefix = Buffer.alloc(5);
+  prefix.writeUInt32BE(message.length, 1);
+  return Buffer.concat([prefix, message]);
 }

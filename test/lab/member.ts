@@ -4,6 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { type EtcdVersion, resolveEtcdBinary } from './binaries.ts';
 import { hasExited, startChild } from './children.ts';
 import type { EtcdApi } from './etcd-api.ts';
+import type { FailpointServer } from './failpoints.ts';
 import { eventually } from './wait.ts';
 
 export type MemberUrls = {
@@ -29,7 +30,9 @@ export type LabMember = MemberUrls & {
   /** All flags except the name, URLs and initial cluster. */
   flags: readonly string[];
   /** A command that runs etcd in its own place. */
-  readonly launcher?: readonly string[] | undefined;
+  launcher?: readonly string[] | undefined;
+  /** Replaces the stock etcd. */
+  readonly failpoints?: FailpointServer | undefined;
   readonly api: EtcdApi;
   version: EtcdVersion;
   /** The member ID in hex. Empty until it is known. */
@@ -43,8 +46,10 @@ export type Bootstrap = { readonly initialCluster: string; readonly state: 'new'
 
 /** Starts the member's etcd, which ignores `bootstrap` if its data directory exists. */
 export async function launchMember(member: LabMember, bootstrap: Bootstrap): Promise<void> {
-  const binary = await resolveEtcdBinary(member.version);
-  const [command = '', ...args] = [...(member.launcher ?? []), binary.etcd, ...buildArgs(member, bootstrap)];
+  const { launcher = [], failpoints } = member;
+  const program = failpoints?.program ?? (await resolveEtcdBinary(member.version)).etcd;
+  const environment = failpoints ? ['env', `GOFAIL_HTTP=${failpoints.address}`] : [];
+  const [command = '', ...args] = [...environment, ...launcher, program, ...buildArgs(member, bootstrap)];
   member.child = startChild(command, args, member.logFile);
 }
 

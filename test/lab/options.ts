@@ -32,5 +32,7 @@ export type ClusterOptions = {
   readonly inMemory?: boolean | undefined;
   /** Gives every member the fsync times of a production disk. Use it with `inMemory`. */
   readonly disk?: FieldDisk | undefined;
+  /** Runs a build of 3.6 with etcd's own failpoints: needed for `setFailpoint`. */
+  readonly failpoints?: boolean | undefined;
   readonly extraArgs?: readonly string[] | undefined;
 };

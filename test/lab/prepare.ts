@@ -14,6 +14,7 @@ import {
 import { killChild, removeAtExit, removeDirectory } from './children.ts';
 import { prepareFieldDisk } from './delay-fsync.ts';
 import { createEtcdApi } from './etcd-api.ts';
+import { prepareFailpointServer } from './failpoints.ts';
 import { openChannel } from './grpc.ts';
 import type { LabCluster, TlsFiles } from './lab-cluster.ts';
 import { type AddressLayout, allocateMemberUrls, buildEtcdFlags, chooseLayout } from './layout.ts';
@@ -82,6 +83,7 @@ export async function prepareMember(cluster: LabCluster, name: string, version: 
     logFile: join(directory, `etcd-${index}.log`),
     flags: buildEtcdFlags(options, urls, pki, directory.slice(-6)),
     launcher: options.disk && (await prepareFieldDisk(options.disk, directory, name)),
+    failpoints: options.failpoints ? await prepareFailpointServer() : undefined,
     api: createEtcdApi(openChannel(urls.clientUrl, readTlsOptions(cluster.tls)), () => cluster.token),
   };
   cluster.members.push(member);

@@ -1,15 +1,46 @@
 import { type ChildProcess, spawn } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
+import { globSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { hasExited, killChild, startChild } from './children.ts';
 import type { LabMember } from './member.ts';
 import { eventually } from './wait.ts';
 
 /** Delays each fdatasync of a member until the returned function is called. Needs strace and ptrace permission. */
-export async function slowDownDisk(member: LabMember, milliseconds: number): Promise<() => Promise<void>> {
+export const slowDownDisk = (member: LabMember, milliseconds: number) => delayCalls(member, 'fdatasync', milliseconds);
+
+/** Delays each write to the WAL. etcd's fsync metric does not include it. */
+export function slowDownWalWrites(member: LabMember, milliseconds: number) {
+  const files = globSync(join(member.dataDir, 'member/wal/*.wal'));
+  return delayCalls(member, 'write', milliseconds, files);
+}
+
+/** Delays each fdatasync of the database. The WAL stays fast, so the member still votes. */
+export const slowDownBackend = (member: LabMember, milliseconds: number) =>
+  delayCalls(member, 'fdatasync', milliseconds, [join(member.dataDir, 'member/snap/db')]);
+
+/** Without `files`, the calls on any file are delayed. */
+async function delayCalls(
+  member: LabMember,
+  call: string,
+  milliseconds: number,
+  files: readonly string[] = [],
+): Promise<() => Promise<void>> {
   await assertStrace();
-  const delay = `inject=fdatasync:delay_exit=${Math.round(milliseconds * 1000)}`;
+  const delay = `inject=${call}:delay_exit=${Math.round(milliseconds * 1000)}`;
   const log = `${member.logFile}.strace`;
-  const args = ['-f', '-q', '-o', '/dev/null', '-e', 'trace=fdatasync', '-e', delay, '-p', String(member.pid)];
+  const args = [
+    '-f',
+    '-q',
+    '-o',
+    '/dev/null',
+    ...files.flatMap((file) => ['-P', file]),
+    '-e',
+    `trace=${call}`,
+    '-e',
+    delay,
+    '-p',
+    String(member.pid),
+  ];
   const tracer = startChild('strace', args, log);
   await eventually(
     () => {
