@@ -320,7 +320,7 @@ spec:
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="slow-watchers", severity=~"warning|critical"}) > 0
           annotations:
             summary: "etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ $labels.member }}: watchers are falling behind."
-            description: Look for clients that watch old revisions or read slowly, and check this member's CPU and network.
+            description: Look for clients that watch old revisions or have stopped reading, and check this member's CPU and network.
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#slow-requests'
         - alert: EtcdManyWatchers
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="many-watchers", severity=~"warning|critical"}) > 0
@@ -496,6 +496,12 @@ spec:
             summary: "etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ $labels.member }}: the node cannot use its etcd."
             description: Run etcdoc check on its host, which names the reason.
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#configuration-risks'
+        - alert: EtcdApplyLag
+          expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="apply-lag", severity=~"warning|critical"}) > 0
+          annotations:
+            summary: "etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ $labels.member }}: the member applies entries late or not at all, so its clients wait."
+            description: Check the member's log, disk and CPU.
+            runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#member-lagging'
         - alert: EtcdLimit
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check=~"limit-.+", severity=~"warning|critical"}) > 0
           annotations:

@@ -75,7 +75,7 @@ async function measureMinute(
   overrides: Partial<LocalConnection>,
   write: (round: number) => Promise<unknown>,
 ): Promise<Cost> {
-  const poller = createPoller(toLabConnection(cluster, overrides), { intervalSeconds, linearizableEverySeconds: 3600 });
+  const poller = createPoller(toLabConnection(cluster, overrides), { intervalSeconds });
   const samples = poller[Symbol.asyncIterator]();
   const pollAndCount = async (count: number): Promise<Cost> => {
     for (let round = 0; round < count; round += 1) {

@@ -1,15 +1,22 @@
 import type { MemberClients } from '../collector/transport/member-clients.ts';
 import { explainIneligibility } from '../model/maintenance/voter-problems.ts';
+import { metricRegistry } from '../model/metrics/registry.ts';
+import { hasIssue } from '../model/view/member-state.ts';
 import { isVoter } from '../model/view/quorum.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
 import { errorMessage } from '../text/errors.ts';
+import { getElapsedSeconds } from './action-context.ts';
 
 /** The result of the write test for each tested voter, by id. */
 export type WriteProbe = ReadonlyMap<string, ProbeResult>;
 
-type ProbeResult = 'stored' | { readonly error: string };
+/** `slow` has the duration of the faster write. */
+type ProbeResult = 'stored' | { readonly error: string } | { readonly slow: number };
 
 type ProbeContext = Pick<MemberClients, 'writer'> & { readonly deadlineMs: number };
+
+/** The default threshold of a read. A voter that is slower would delay every write once the quorum needs it. */
+const slowWriteSeconds = metricRegistry.linearizableReadSeconds.levels?.warning ?? 0;
 
 /**
  * The write test: commits two large entries that change no data through each voter. That takes the path of a client's
@@ -17,16 +24,30 @@ type ProbeContext = Pick<MemberClients, 'writer'> & { readonly deadlineMs: numbe
  * that the first reached its disk.
  */
 export async function probeWrites(members: readonly MemberView[], context: ProbeContext): Promise<WriteProbe> {
-  const probe = async ({ id }: MemberView): Promise<[string, ProbeResult]> => {
+  const probe = async ({ id, sample }: MemberView): Promise<[string, ProbeResult]> => {
     try {
-      for (let entries = 0; entries < 2; entries += 1) await context.writer(id).commitNoop(context.deadlineMs);
-      return [id, 'stored'];
+      const write = async () => {
+        const started = performance.now();
+        await context.writer(id).commitNoop(context.deadlineMs);
+        return getElapsedSeconds(started);
+      };
+      // The first write includes the connection and the login, and either can meet a stray slow fsync.
+      const seconds = Math.min(await write(), await write());
+      // A write through a distant member takes the same round trips as a read, and more for its size.
+      const allowedSeconds = slowWriteSeconds + 2 * (sample.linearizable?.seconds ?? 0);
+      return [id, seconds > allowedSeconds ? { slow: seconds } : 'stored'];
     } catch (error) {
       return [id, { error: errorMessage(error) }];
     }
   };
-  return new Map(await Promise.all(members.filter((member) => isVoter(member) && member.sample.status).map(probe)));
+  const voters = members.filter(
+    (member) => isVoter(member) && member.sample.status && !hasIssue(member, 'not-serving'),
+  );
+  return new Map(await Promise.all(voters.map(probe)));
 }
+
+export const ignoreSlowWrites = (probe: WriteProbe): WriteProbe =>
+  new Map([...probe].map(([id, result]) => [id, typeof result === 'object' && 'slow' in result ? 'stored' : result]));
 
 /** The members that a drain relies on. A write through a failed one would only delay the answer. */
 export const listRemainingMembers = ({ members }: ClusterView, leavingId: string | undefined): readonly MemberView[] =>
@@ -41,8 +62,8 @@ export const applyProbe = (view: ClusterView, probe: WriteProbe): ClusterView =>
     return {
       ...member,
       isDiskUnverified: result !== 'stored',
-      leaderContact: result === 'stored' ? 'proven' : member.leaderContact,
-      writeError: result === 'stored' ? undefined : result?.error,
+      writeError: typeof result === 'object' && 'error' in result ? result.error : undefined,
+      slowWriteSeconds: typeof result === 'object' && 'slow' in result ? result.slow : undefined,
     };
   }),
 });
@@ -50,5 +71,5 @@ export const applyProbe = (view: ClusterView, probe: WriteProbe): ClusterView =>
 /** Returns the view as if every voter had passed a probe. Probing is pointless unless this view allows the drain. */
 export const assumeProbePasses = (view: ClusterView): ClusterView => ({
   ...view,
-  members: view.members.map((member) => ({ ...member, isDiskUnverified: false, leaderContact: 'proven' })),
+  members: view.members.map((member) => ({ ...member, isDiskUnverified: false })),
 });

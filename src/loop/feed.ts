@@ -73,9 +73,9 @@ export const createWindowFeed = (
 /** Waiting for a port-forward in the first sample does not delay the second one. */
 export const getTunnelWaitMs = (intervalSeconds: number): number => Math.min(maxResponseMs, intervalSeconds * 500);
 
-/** Polls Status only, so there are no metrics or rates. */
-export const createStatusFeed = (connect: Connect): OpenFeed =>
-  createPollerFeed(connect, { intervalSeconds: 1, statusOnly: true });
+/** Polls no metrics, so there are no rates. */
+export const createStatusFeed = (connect: Connect, options?: Pick<FeedOptions, 'waitsForReads'>): OpenFeed =>
+  createPollerFeed(connect, { intervalSeconds: 1, statusOnly: true, ...options });
 
 /** Even a member on a busy machine responds within this time. */
 export const maxResponseMs = 2000;

@@ -69,4 +69,5 @@ export const csvColumns: readonly string[] = [
   'openFds',
   'openReads',
   'goroutines',
+  'applyLagSeconds',
 ];

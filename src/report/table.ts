@@ -3,6 +3,7 @@ import { hasNoQuota, type Reading } from '../model/core/reading.ts';
 import { getSeverityMarker, severityLabels } from '../model/core/severity.ts';
 import { type MetricId, metricRegistry } from '../model/metrics/registry.ts';
 import { explainFailedSetup } from '../model/view/failed-discovery.ts';
+import { formatApplyLag } from '../model/view/health.ts';
 import { hasNoLeader, isQuorumUnobservable } from '../model/view/quorum.ts';
 import { formatHealth } from '../model/view/reboots.ts';
 import { shortenViewNames } from '../model/view/short-names.ts';
@@ -90,7 +91,10 @@ const version: Column = {
   formatCell: ({ version }) => clean(version ?? '-'),
 };
 const sizes = [createMetricColumn('dbSizeBytes', 6), createMetricColumn('quotaUsedRatio', 6)];
-const lag = createMetricColumn('raftIndexLag', 6);
+const lag: Column = {
+  ...createMetricColumn('raftIndexLag', 6),
+  formatCell: ({ readings }) => formatApplyLag(readings) ?? formatReadingCell('raftIndexLag', readings.raftIndexLag),
+};
 const fsync = createMetricColumn('walFsyncP99', 8);
 const commit = createMetricColumn('backendCommitP99', 8);
 

@@ -113,6 +113,14 @@ describe('drain-ready', () => {
     expect(summary).toContain('a test write through c failed');
   });
 
+  test('refuses if the write test takes long, unless the leader is about to be moved', async () => {
+    const cluster = startFakeCluster();
+    cluster.hooks.commitNoop = (member) => (member === 'c' || cluster.leader === 'a') && sleep(0.8);
+    expect((await runAction(planDrain('b', 5))).summary).toContain('c took 800 ms for a test write');
+    cluster.hooks.commitNoop = () => cluster.leader === 'a' && sleep(0.8);
+    expect(await runAction(planDrain('a', 120, true))).toMatchObject({ status: 'done' });
+  });
+
   test('needs the write test for an unreachable member too, because it can still be voting', async () => {
     const cluster = startFakeCluster({ b: 'down' });
     cluster.hooks.commitNoop = (member) => member === 'c' && failWithTimeout();

@@ -1,6 +1,5 @@
 import { rmSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { slowReadSeconds } from '../../src/model/metrics/evaluate-query.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import { killChild } from '../lab/children.ts';
 import { toLabConnection } from '../lab/connection.ts';
@@ -67,13 +66,11 @@ describe('a healthy cluster', () => {
     for (const member of cluster.members) expect(findMemberSample(sample, member.name)?.id).toBe(member.id);
   });
 
-  test('costs one Status and scrape per member per tick, one member list and no raft entries', async () => {
+  test('costs one Status, scrape and read per member per tick, one member list and no raft entries', async () => {
     const cluster = await startTestCluster({ members: 3, version: '3.7' });
-    const one = startTestPolling(toLabConnection(cluster), { intervalSeconds: 0.5, linearizableEverySeconds: 1 });
-    // The lock and the nodes are read once, after the first scrape, and a slow first read is repeated at once.
-    await one.until('the first reads', ({ members }) =>
-      members.some(({ linearizable }) => (linearizable?.seconds ?? Number.POSITIVE_INFINITY) <= slowReadSeconds),
-    );
+    const one = startTestPolling(toLabConnection(cluster), { intervalSeconds: 0.5 });
+    // The nodes are read once, after the first scrape.
+    await one.until('the first reads', ({ members }) => members.every(({ linearizable }) => linearizable?.seconds));
     const first = await one.until('all members', hasFullMembers(3));
     const started = one.samples.indexOf(first);
     await one.until('ten more ticks', () => one.samples.length >= started + 12);
@@ -91,10 +88,8 @@ describe('a healthy cluster', () => {
     // The scrape and the RPCs of a tick run concurrently, so a call can be counted in this scrape or the next.
     for (const per of increase('Status')) expect(Math.abs(per - 10)).toBeLessThanOrEqual(1);
     expect(Math.abs(increase('MemberList').reduce((a, b) => a + b) - 10)).toBeLessThanOrEqual(1);
-    const ranges = increase('Range').reduce((a, b) => a + b);
-    // Allows one read per second until the last scrape finishes, one at the start, and one that was in flight.
-    expect(ranges).toBeLessThanOrEqual(((one.arrivals[started + 10] ?? 0) - first.mono) / 1000 + 2);
-    expect(ranges).toBeGreaterThanOrEqual(3);
+    // A read that takes longer than a tick is not repeated meanwhile.
+    for (const per of increase('Range')) expect(per).toSatisfy((count) => count >= 5 && count <= 11);
     expect(increase('Alarm')).toEqual([0, 0, 0]);
     // Nothing is written, except one entry per new leader if a busy machine causes an election.
     const [before, after] = [first, last].map((sample) => sample?.members[0]?.status);
@@ -148,17 +143,16 @@ describe('failures', () => {
     await one.until('all members again', hasFullMembers(3));
   });
 
-  test('without quorum, keeps polling the survivor and reports why the linearizable read fails', async () => {
+  test('without quorum, keeps polling the survivor, and stops reading through it once it has no leader', async () => {
     const cluster = await startTestCluster({ members: 3 });
     const one = startTestPolling(toLabConnection(cluster, { commandTimeoutMs: 1_000 }), {
       intervalSeconds: 0.5,
-      linearizableEverySeconds: 1,
     });
     await one.until('all members', hasFullMembers(3));
     await Promise.all(cluster.members.slice(1).map(kill9));
     const sample = await one.until('no leader', (next) => {
       const row = findMemberSample(next, 'm1');
-      return row?.status !== undefined && row.status.leaderId === undefined && row.linearizable?.error !== undefined;
+      return row?.status !== undefined && row.status.leaderId === undefined && row.linearizable === undefined;
     });
     expect(sample.members).toHaveLength(3);
     expect(findMemberSample(sample, 'm1')?.status?.errors).toContain('etcdserver: no leader');

@@ -4,7 +4,15 @@ import { createDaemon, type DaemonOptions, type DaemonSettings } from '../../src
 import { getHealthStatus } from '../../src/daemon/state/daemon-state.ts';
 import type { Notification } from '../../src/model/alerts/notification.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
-import { type MemberPlan, makePage, makeSample, sampleCluster, startTimeMs, toMemberId } from '../model/samples.ts';
+import {
+  type MemberPlan,
+  makePage,
+  makeSample,
+  sampleCluster,
+  startTimeMs,
+  toMemberId,
+  withRead,
+} from '../model/samples.ts';
 
 const settings: DaemonSettings = readServeSettings({}, {}, undefined);
 
@@ -60,8 +68,7 @@ const full = { c: { status: { errors: ['memberID:1 alarm:NOSPACE'] } } } as cons
 
 describe('the planned reboot of a leader, at an interval of 15 seconds', () => {
   /**
-   * Member a stops at second 60. Member b's read fails, and b becomes leader.
-   * The failed read stays in two more samples.
+   * Member a stops at second 60, and b becomes leader. The reads through b fail for 30 seconds from `failedReadAt`.
    */
   function listNotificationsUntil(last: number, failedReadAt: number): string[] {
     const { addSample } = createTestDaemon({ scope: 'cluster' });
@@ -70,11 +77,11 @@ describe('the planned reboot of a leader, at an interval of 15 seconds', () => {
       const well = { status, page: makePage(seconds), node: {} };
       const node = { cordoned: seconds >= 45 };
       const error = { kind: 'other', text: 'etcdserver: leader changed' } as const;
-      const hasFailed = seconds > failedReadAt && seconds <= failedReadAt + 30;
-      const read = hasFailed ? { at: startTimeMs + failedReadAt * 1000, error } : { at: startTimeMs, seconds: 0.002 };
+      const hasFailed = seconds >= failedReadAt && seconds < failedReadAt + 30;
+      const read = { at: startTimeMs + seconds * 1000, ...(hasFailed ? { error } : { seconds: 0.002 }) };
       const a: MemberPlan = seconds >= 60 ? { status: false, node } : { ...well, node };
       return addSample(
-        makeSample({ seconds, interval: 15, members: { a, b: { ...well, linearizable: read }, c: well } }),
+        withRead(makeSample({ seconds, interval: 15, members: { a, b: { ...well, linearizable: read }, c: well } })),
       );
     });
   }

@@ -162,11 +162,7 @@ test.each([
     'c cannot connect to its peers: peers mix http and https.',
   ],
   [5, 'client certificate authentication failed', 'c cannot connect to its peers: peer certificate rejected.'],
-  [
-    300,
-    'client certificate authentication failed',
-    'c is not responding, although its host is up: it is possibly defragmenting.',
-  ],
+  [300, 'client certificate authentication failed', 'c is not responding, although its host is up.'],
 ])('a warning that a waiting member repeated %d s ago: %s', async (secondsAgo, error, headline) => {
   const warning = (at: number) => makeLine(secondsAgo - at, 'warn', 'rejected connection on peer endpoint', { error });
   const waiting: MemberSample = {

@@ -1,4 +1,4 @@
-import { countVoters, seesLeader } from '../../src/model/sample/access.ts';
+import { countVoters, isStatusDenied, seesLeader } from '../../src/model/sample/access.ts';
 import type { HostSample, HostStats } from '../../src/model/sample/host-sample.ts';
 import type { MemberNode } from '../../src/model/sample/kubernetes-sample.ts';
 import { createShape, type MetricSet, type PageShape } from '../../src/model/sample/metric-set.ts';
@@ -239,16 +239,20 @@ export function sampleCluster(
   return withRead(makeSample({ seconds, members, ...plan }));
 }
 
-/** Adds a successful linearizable read through each member if the sample has quorum and no read. */
+/** Adds the reads of a poll. With quorum, each voter whose plan has no read serves one. */
 export function withRead(sample: ClusterSample): ClusterSample {
   const { healthy, needed } = countVoters(sample);
-  if (healthy < needed || sample.members.some(({ linearizable }) => linearizable)) return sample;
-  const linearizable = { at: sample.at, seconds: 0.002 };
+  const served = { at: sample.at, seconds: 0.002 };
   return {
     ...sample,
-    members: sample.members.map((member) =>
-      member.status && seesLeader(member) ? { ...member, linearizable } : member,
-    ),
+    members: sample.members.map((member) => {
+      const isServing =
+        healthy >= needed &&
+        !member.learner &&
+        (member.status || isStatusDenied(member)) &&
+        seesLeader(member) !== false;
+      return { ownReads: { total: 0, slow: 0 }, ...(isServing && { linearizable: served }), ...member };
+    }),
   };
 }
 

@@ -104,7 +104,7 @@ export function makeMemberView(label: string, overrides: Partial<MemberView> = {
     version: '3.6.4',
     ageSeconds: 0,
     startedAt: viewTimeMs - 271_000,
-    leaderContact: 'proven',
+    reads: 'served',
     readings: makeReadings(),
     alarms: [],
     sample: makeMemberSample(id, label),

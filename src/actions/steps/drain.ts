@@ -11,7 +11,7 @@ import { formatDuration } from '../../util/format.ts';
 import { findMember, getElapsedSeconds, type RunStep, type StepContext, StepStoppedError } from '../action-context.ts';
 import { fetchLeaseClock } from '../lease-clock.ts';
 import { createWaitList } from '../wait-list.ts';
-import { applyProbe, assumeProbePasses, listRemainingMembers, probeWrites } from '../write-probe.ts';
+import { applyProbe, assumeProbePasses, ignoreSlowWrites, listRemainingMembers, probeWrites } from '../write-probe.ts';
 
 /** Allows for the delay between scrapes. */
 const marginSeconds = 3;
@@ -120,7 +120,9 @@ async function attemptDrain(
   const canMark = isLastStep && findMember(view, step.member).sample.status !== undefined;
   // Other hosts possibly cannot read the member's metrics, even if this one can.
   const leaseClock = canMark ? await fetchLeaseClock(id, context).catch(() => undefined) : undefined;
-  const probe = await probeWrites(listRemainingMembers(view, id), context);
+  const tested = await probeWrites(listRemainingMembers(view, id), context);
+  // A slow leader delays every write, and the test is repeated after the transfer.
+  const probe = expected.leader ? ignoreSlowWrites(tested) : tested;
   const fresh = applyProbe({ ...(await context.refresh(0)), waitingIds: view.waitingIds }, probe);
   const drain = assess(fresh);
   if (!isGateOpen(drain, step)) return refuseDrain(drain, fresh, context);

@@ -5,7 +5,7 @@ import type { ReadValues } from '../nodes/node-keys.ts';
 import type { LocalConnection } from '../wal/local-connection.ts';
 import { createLocalWalSampler } from '../wal/wal-sampler.ts';
 import type { WalListener } from '../wal/write-counter.ts';
-import type { VoterClient } from './key-reads.ts';
+import type { VoterClient } from './member-reads.ts';
 
 /** Adds the members' Kubernetes nodes to a sample. With `readsAll`, also adds WAL writes and the control plane. */
 export function createClusterContent(connection: LocalConnection, readsAll: boolean, followsPods?: boolean) {

@@ -22,6 +22,8 @@ type MemberPollsContext = {
   readonly openScraper: () => Scraper;
   readonly metricsUrls: MetricsUrls;
   readonly peerDaemons: PeerDaemonAccess | undefined;
+  /** Called when the poll of one member ends. The client is undefined if the member is unreachable. */
+  readonly onPolled: (member: MemberSample, client: EtcdClient | undefined) => void;
 };
 
 /** Behind a shared address a scrape needs several connections, so a failure means less and is retried sooner. */
@@ -55,11 +57,18 @@ export function createMemberPolls(context: MemberPollsContext) {
     });
   };
 
-  const rounds = createPollRounds((member, deadlineAt) => {
+  const findClient = (id: string): EtcdClient | undefined => {
+    const endpoint = polls.get(id)?.activeEndpoint();
+    return endpoint === undefined ? undefined : (shared.getPinned(id) ?? client(endpoint));
+  };
+
+  const rounds = createPollRounds(async (member, deadlineAt) => {
     const pinned = shared.getPinned(member.id);
     const addresses = pinned === undefined ? cluster.addresses(member) : [pinned.endpoint];
     const memberPoll = getOrCreate(polls, member.id, () => openPoll(member.id));
-    return memberPoll.poll({ member, clusterId: cluster.clusterId() ?? '', addresses, deadlineAt });
+    const sample = await memberPoll.poll({ member, clusterId: cluster.clusterId() ?? '', addresses, deadlineAt });
+    context.onPolled(sample, findClient(member.id));
+    return sample;
   });
 
   /** Polls the members that are missing from `samples`, and adds them. */
@@ -78,10 +87,7 @@ export function createMemberPolls(context: MemberPollsContext) {
     poll,
     wasShared: shared.wasShared,
     /** Returns undefined while the member is unreachable. */
-    findClient: (id: string): EtcdClient | undefined => {
-      const endpoint = polls.get(id)?.activeEndpoint();
-      return endpoint === undefined ? undefined : (shared.getPinned(id) ?? client(endpoint));
-    },
+    findClient,
     /** Looks for unreachable members behind the configured addresses, and polls any that it finds again. */
     searchSharedAddresses: async (samples: Map<string, MemberSample>, timeoutMs: number): Promise<void> => {
       const polled = [...samples.values()];

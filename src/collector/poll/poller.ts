@@ -1,6 +1,6 @@
+import { timings } from '../../model/core/timings.ts';
 import { collectedFamilies } from '../../model/metrics/registry.ts';
-import { countVoters, seesLeader } from '../../model/sample/access.ts';
-import { findHighestStatus } from '../../model/sample/raft-status.ts';
+import { seesLeader } from '../../model/sample/access.ts';
 import type { ClusterSample, EndpointSample, MemberSample, Source } from '../../model/sample/sample.ts';
 import { getRemainingMs, waitAtMost } from '../../system/deadline.ts';
 import { isMonitoring } from '../../system/guarded-fs/deferred-fs.ts';
@@ -20,10 +20,10 @@ import { createRejectionExplainer } from './cert-rejections.ts';
 import { watchCertificates } from './certificate-expiry.ts';
 import { createClusterContent } from './cluster-content.ts';
 import { createIntervalTimer } from './interval-timer.ts';
-import { createLinearizableReads, createLockReader, type VoterClient } from './key-reads.ts';
 import { createKnownCluster } from './known-cluster.ts';
 import { findCluster, identifyEndpoints, refreshMemberList } from './member-list.ts';
 import { createMemberPolls } from './member-polls.ts';
+import { createMemberReads, type VoterClient } from './member-reads.ts';
 import { createMetricsOnlyReader } from './metrics-source.ts';
 import { createMetricsUrls, toMetricsUrl } from './metrics-urls.ts';
 import { createPeerPorts } from './peer-ports.ts';
@@ -36,11 +36,11 @@ export type PollerOptions = {
   readonly intervalSeconds: number;
   /** Minimum deadline of a sample, however short the interval is. */
   readonly minDeadlineMs?: number | undefined;
-  /** Defaults to 30. Each read goes to one member, round-robin. */
-  readonly linearizableEverySeconds?: number | undefined;
+  /** There is only one sample, so it waits until each read has completed or counts as stalled. */
+  readonly waitsForReads?: boolean | undefined;
   /**
-   * Requests only the member list, Status and the nodes. The first response can take up to the command timeout, and
-   * the remaining members then get `minDeadlineMs`.
+   * Requests no metrics. The first response can take up to the command timeout, and the remaining members then get
+   * `minDeadlineMs`.
    */
   readonly statusOnly?: boolean | undefined;
   /** Takes a sample early when a connection is lost, so that a member's exit is seen immediately. */
@@ -86,7 +86,7 @@ export function createPoller(connection: LocalConnection, options: PollerOptions
 }
 
 async function takeSample(context: PollContext, intervalSeconds: number): Promise<ClusterSample> {
-  const { cluster } = context;
+  const { cluster, reads } = context;
   await reloadTlsFiles(context, intervalSeconds);
   const round = startRound(context, intervalSeconds);
   if (context.kubernetesOnly !== undefined) return (await context.kubernetesOnly)(intervalSeconds, round.timeoutMs);
@@ -100,18 +100,16 @@ async function takeSample(context: PollContext, intervalSeconds: number): Promis
   context.learnerEndpoints = new Set(members.flatMap(({ status, endpoint }) => (status?.learner ? endpoint : [])));
   if (members.some(({ statusError }) => statusError?.kind === 'tls')) context.tlsCheckedMono = undefined;
   const voters = listReachableVoters(context);
-  await readLinearizable(context, members, voters);
   context.polls.closeUnused();
 
   let sample = assembleSample(context, round, members);
-  const polled = sample.members;
+  const polled = await reads.addResults(sample, voters);
   if (cluster.isReplaced(polled)) cluster.reset();
   else cluster.selectCluster();
-  const lock = await context.readLock(sample, voters, round.timeoutMs);
-  sample = await addProbes(context, { ...sample, ...lock });
+  const lock = await reads.readLock(sample, voters);
+  sample = await addProbes(context, { ...sample, members: polled, ...lock });
   // The WAL is read after the timed requests, so that parsing it cannot inflate their latency.
   sample = await context.content.add(sample, voters);
-  if (!context.options.statusOnly) context.linearizable.readAllIfDue(sample, voters);
   sample = context.addPeerTls?.(sample) ?? sample;
   const unusedUrls = context.connection.hasExplicitMetricsUrls ? context.metricsUrls.describeUnused(polled) : [];
   const notices = collectNotices(context, [unusedUrls, context.connection.discoveryWarning ?? []].flat());
@@ -189,28 +187,15 @@ async function locateUnreachableMembers(context: PollContext, { samples, timeout
   return context.markUnknownAddresses((await context.tunnels?.add(members)) ?? members);
 }
 
-/** While only a minority reports a leader, each poll reads, because nothing else shows whether that leader works. */
-async function readLinearizable(
-  { cluster, linearizable, options }: PollContext,
-  members: readonly MemberSample[],
-  voters: readonly VoterClient[],
-): Promise<void> {
-  const { healthy, needed } = countVoters({ members, unasked: cluster.listUnpolled() });
-  const reader = voters.find(({ id }) => members.some((member) => member.id === id && seesLeader(member)));
-  if (healthy < needed && reader !== undefined) await linearizable.readNow(reader);
-  else if (!options.statusOnly)
-    linearizable.readIfDue(voters, findHighestStatus({ members: members.filter(seesLeader) }, 'term')?.term);
-}
-
 function assembleSample(context: PollContext, { time }: Round, members: readonly MemberSample[]): ClusterSample {
-  const { cluster, linearizable } = context;
+  const { cluster } = context;
   const unassigned = cluster.listUnassigned();
   const unpolled = cluster.listUnpolled();
   return {
     ...time,
     clusterId: cluster.clusterId(),
     ...(unpolled.length > 0 && { unasked: unpolled }),
-    members: context.addFlags(members).map((member) => ({ ...member, ...linearizable.getResult(member.id) })),
+    members: context.addFlags(members),
     endpoints: unassigned,
     given: context.connection.hasExplicitEndpoints && unassigned.length > 0 ? context.endpoints : undefined,
     certificates: context.certificates.getExpiries(),
@@ -315,6 +300,12 @@ function createContext(
   const tlsStores = peerDaemons ? [tls, peerDaemons.tls] : [tls];
   const metricsUrls = createMetricsUrls(statusOnly ? [] : [...urls.keys()], scraper);
   const cluster = createKnownCluster(endpoints, connection.expand);
+  const { waitsForReads: waitsForResult = false } = options;
+  const deadlineMs = Math.min(
+    commandTimeoutMs,
+    waitsForResult ? timings.stallSeconds * 1000 : Number.POSITIVE_INFINITY,
+  );
+  const reads = createMemberReads({ deadlineMs, waitsForResult, signal });
   const polls = createMemberPolls({
     cluster,
     endpoints,
@@ -323,6 +314,7 @@ function createContext(
     scraper: statusOnly ? undefined : scraper,
     metricsUrls,
     peerDaemons,
+    onPolled: reads.start,
   });
   const pageSources = statusOnly ? { scraper, urls: [...urls.keys()] } : undefined;
   const access = statusOnly ? undefined : connection.kubernetes;
@@ -352,8 +344,7 @@ function createContext(
     learnerEndpoints: new Set<string>(),
     readMetricsOnly: createMetricsOnlyReader(scraper),
     certificates: watchCertificates(connection.certificateFiles ?? []),
-    linearizable: createLinearizableReads(options.linearizableEverySeconds ?? 30, commandTimeoutMs, signal),
-    readLock: createLockReader(),
+    reads,
     content: createClusterContent(connection, !statusOnly, options.followsPods),
     addLocalHosts: createLocalHosts(connection, statusOnly ? undefined : watchLocalNode(connection, signal)),
     addRetransmissions: createRetransmissionCounter(),

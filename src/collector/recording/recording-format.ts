@@ -79,6 +79,8 @@ const linearizable = z.object({
   error: recordedError.optional(),
 } satisfies FieldSchemas<samples.LinearizableSample>);
 
+const ownReads = z.object({ total: zUnsigned, slow: zUnsigned } satisfies FieldSchemas<samples.OwnReads>);
+
 const tcp = z.object({ sent: zUnsigned, retransmitted: zUnsigned } satisfies FieldSchemas<TcpSample>);
 
 const leaseClock = z.object({ ms: zTime, at: zTime } satisfies FieldSchemas<LeaseClock>);
@@ -97,6 +99,7 @@ const member = z.object({
   tunnelError: recordedError.optional(),
   linearizable: linearizable.optional(),
   isReadOverdue: z.boolean().optional(),
+  ownReads: ownReads.optional(),
   tcp: tcp.optional(),
   announcedIndex: zUnsigned.optional(),
   leaseClock: leaseClock.optional(),

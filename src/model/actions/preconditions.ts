@@ -52,6 +52,12 @@ export function checkChange(view: ClusterView, except?: NamedMember): GuardResul
   return (hiddenClusterIds.has(first.id) ? notChecked : blocked)(reasons.join('; '), first.remedy);
 }
 
+/** A member that serves no clients still votes, so it must not keep the leadership or block its transfer to another. */
+export function checkTransfer(view: ClusterView, target?: NamedMember): GuardResult {
+  const members = view.members.map((member) => ({ ...member, state: removeIssue(member.state, 'not-serving') }));
+  return checkChange({ ...view, members }, target);
+}
+
 /** An action exits with 3 only for these. It refuses a cluster in which it sees a problem, even an uncertain one. */
 const hiddenClusterIds = new Set<ProblemId>(['unreachable', 'member-list', 'alarms-hidden']);
 

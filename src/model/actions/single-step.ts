@@ -16,13 +16,13 @@ import {
   skipAction,
   toNoPlan,
 } from './plan.ts';
-import { checkChange, findLeaderBlocker, reportNoResponse, toNamedMember } from './preconditions.ts';
+import { checkChange, checkTransfer, findLeaderBlocker, reportNoResponse, toNamedMember } from './preconditions.ts';
 import { compactionCaution, describeCompactTarget } from './steps.ts';
 
 /** Moves the leader to `target`, which defaults to the healthiest follower. */
 export function planMoveLeader(view: ClusterView, target: MemberView | undefined): ActionPlan | NoPlan {
   // The target is checked separately below, for a more specific message.
-  const guard = checkChange(view, target);
+  const guard = checkTransfer(view, target);
   if (guard.kind !== 'passed') return toNoPlan(guard);
   if (isAlarmActive(view, 'NOSPACE'))
     return refuseAction('the NOSPACE alarm is active, and moving the leader does not clear it', {
@@ -45,12 +45,20 @@ export function planMoveLeader(view: ClusterView, target: MemberView | undefined
     cautions: [
       'Writes pause for a few milliseconds, and in-flight writes can fail.',
       ...listPartitionCautions(to, view),
-      ...(to.slowness
-        ? [`${to.label} is slow (${formatSlowness(to.slowness)}) and would slow down every write as the leader.`]
-        : []),
+      ...listSlownessCautions(to),
     ],
     confirm: confirmMember(to),
   };
+}
+
+/** Writes through the other members do not wait for the leader's backend. */
+function listSlownessCautions({ label, slowness, reads }: MemberView): string[] {
+  const isOnWritePath = slowness !== undefined && slowness.metric !== 'backendCommitP99';
+  const effect = isOnWritePath ? ' and would slow down every write as the leader' : '';
+  if (slowness) return [`${label} is slow (${formatSlowness(slowness)})${effect}.`];
+  return reads === 'slow' || reads === 'late'
+    ? [`${label} serves reads slowly, and as the leader it could slow down all members.`]
+    : [];
 }
 
 function listPartitionCautions(to: MemberView, view: ClusterView): string[] {
@@ -84,13 +92,17 @@ export function planCompaction(view: ClusterView, revision: bigint | undefined):
   };
 }
 
-/** Prefers a healthy, caught-up follower, and works without quorum. Writes to standard output if there is no `file`. */
+/**
+ * Prefers a follower that has just served a read, because it has every write. Works without quorum, and writes to
+ * standard output if there is no `file`.
+ */
 export function planSnapshot(view: ClusterView, file: string | undefined, overwrite: boolean): ActionPlan | NoPlan {
   const candidates = view.members.filter(
     ({ access, role }) => access !== 'down' && (role === 'follower' || role === 'leader'),
   );
   const rank = (member: MemberView) =>
-    (explainIneligibility(member) === undefined ? 0 : 4) +
+    (explainIneligibility(member) === undefined ? 0 : 8) +
+    (member.reads === 'served' ? 0 : 4) +
     (isCaughtUp(member) ? 0 : 2) +
     (member.role === 'leader' ? 1 : 0);
   const [source] = candidates.toSorted((a, b) => rank(a) - rank(b));
@@ -102,7 +114,8 @@ export function planSnapshot(view: ClusterView, file: string | undefined, overwr
   const { healthy, needed } = view.quorum;
   const problem =
     explainIneligibility(source) ??
-    (healthy < needed ? `only ${healthy} of ${view.quorum.voters} voters respond` : undefined);
+    (healthy < needed ? `only ${healthy} of ${view.quorum.voters} voters respond` : undefined) ??
+    (source.reads === 'late' ? `reads through ${source.label} do not complete in time` : undefined);
   return {
     action: 'snapshot',
     title: `take a snapshot of ${source.label}`,

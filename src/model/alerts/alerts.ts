@@ -81,7 +81,7 @@ export function createAlertTracker(delay: AlertDelay = 'none'): AlertTracker {
     let before = state.alert;
     if (before) state.alert = updateAlert(before, state);
     else {
-      const defaultSeconds = getPendingSeconds(state.check, finding.severity, facts, delay);
+      const defaultSeconds = finding.hasLasted ? 0 : getPendingSeconds(state.check, finding.severity, facts, delay);
       const forSeconds = getDelay?.(finding, defaultSeconds) ?? defaultSeconds;
       if (now.ms - state.since.ms < forSeconds * 1000) return undefined;
       before = takeResolved(key, state, now);

@@ -3,9 +3,9 @@ import type { Commands } from '../commands/commands.ts';
 import type { CheckId } from '../core/check-id.ts';
 import type { Severity } from '../core/severity.ts';
 import { confirmStep, type DisruptiveStep, isPresent, type Optional, type Step } from '../core/step.ts';
-import type { ChartId, ProblemTraits } from '../core/traits.ts';
+import type { ProblemTraits } from '../core/traits.ts';
 import type { Moment } from '../history/moment.ts';
-import type { Cause, CauseId, Confidence } from '../view/cause.ts';
+import type { AnyChart, Cause, CauseId, Confidence } from '../view/cause.ts';
 import type { Facts } from '../view/facts.ts';
 import type { Alert, Finding } from '../view/finding.ts';
 import type { MemberView } from '../view/view.ts';
@@ -67,7 +67,7 @@ export type PossibleCause = {
   readonly holdsVoters?: boolean | undefined;
   readonly dont?: string | undefined;
   /** Overrides the chart of the definition. */
-  readonly chart?: ChartId | undefined;
+  readonly chart?: AnyChart | undefined;
   /** The start time (wall-clock ms), used if no alert provides one. */
   readonly since?: number | undefined;
   /** The findings that point to this cause. */

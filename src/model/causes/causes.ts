@@ -31,6 +31,7 @@ import { peerNameUnresolved } from './network/peer-names.ts';
 import { slowNetwork } from './network/slow-network.ts';
 import { leaderFlapping } from './raft/leader-flapping.ts';
 import { notCatchingUp, snapshotFailing } from './raft/not-catching-up.ts';
+import { notServing } from './raft/not-serving.ts';
 import { quorumLost } from './raft/quorum-lost.ts';
 import { replicationStalled } from './raft/replication-stalled.ts';
 import { certificate } from './security/certificate.ts';
@@ -74,6 +75,7 @@ export const causeDefinitions: readonly CauseDefinition[] = [
   slowNetwork,
   learnerStalled,
   overload,
+  notServing,
   leaderFlapping,
   leaseLeak,
   quotaNearlyFull,

@@ -35,7 +35,13 @@ import { addressUnknownCheck } from './network/address-unknown.ts';
 import { clusterMismatchCheck, endpointDownCheck, staleCheck, unlistedEndpointCheck } from './network/endpoints.ts';
 import { peerDisconnectedCheck } from './network/peer-disconnected.ts';
 import { splitViewCheck } from './network/split-view.ts';
-import { followerLagCheck, noNewEntryCheck, nothingCommittedCheck, revisionLagCheck } from './raft/lag.ts';
+import {
+  applyLagCheck,
+  followerLagCheck,
+  noNewEntryCheck,
+  nothingCommittedCheck,
+  revisionLagCheck,
+} from './raft/lag.ts';
 import { leaderChangesCheck, leaderLostCheck } from './raft/leader-changes.ts';
 import { linearizableReadCheck } from './raft/linearizable-read.ts';
 import { noLeaderCheck, quorumLostCheck, quorumMarginCheck } from './raft/quorum.ts';
@@ -60,6 +66,7 @@ export const checks: readonly Check[] = [
   rollbackCheck,
   nothingCommittedCheck,
   noNewEntryCheck,
+  applyLagCheck,
   leaderChangesCheck,
   leaderLostCheck,
   electionTimeoutCheck,

@@ -6,6 +6,7 @@ import type { LevelCheck } from '../metrics/registry/entry.ts';
 import { type MetricId, metricIds, metricRegistry } from '../metrics/registry.ts';
 import { findBreachedLevel, hasCustomWarning, hasThresholds } from '../metrics/thresholds.ts';
 import { type Check, listMissingReadings, toBreach, type UnmeasuredSubject } from './check.ts';
+import { addStalledWatches } from './load/stalled-watches.ts';
 import { reportUsualLatency } from './usual-latency.ts';
 
 /** etcd opens a file twice a minute and exits if that fails, so exhaustion cannot last longer than this. */
@@ -15,7 +16,9 @@ const maxExhaustionSeconds = 90;
 export const levelChecks: readonly Check[] = metricIds.flatMap((metric) => {
   const { check } = metricRegistry[metric];
   if (check === undefined) return [];
-  return metric === 'openFdsRatio' ? addFdExhaustion(createLevelCheck(metric, check)) : createLevelCheck(metric, check);
+  const levelCheck = createLevelCheck(metric, check);
+  if (metric === 'slowWatchers') return addStalledWatches(levelCheck);
+  return metric === 'openFdsRatio' ? addFdExhaustion(levelCheck) : levelCheck;
 });
 
 export function createLevelCheck(metric: AnyMetricId, rule: LevelCheck): Check {

@@ -83,6 +83,7 @@ export const checkIds = [
   'leases-stale',
   'settings-differ',
   'local-node',
+  'apply-lag',
 ] as const;
 
 /** The check for a threshold that the config sets on a metric, such as `limit-watchers`. */

@@ -30,8 +30,14 @@ export const timings = {
   recentRestartSeconds: 300,
   /** How long two stored entries prove that a member's disk works. */
   writeEvidenceSeconds: 20,
-  /** How long a linearizable read proves that a member reaches the leader. */
-  leaderProofSeconds: 10,
+  /** How long a sample waits for a linearizable read. A read that takes longer is overdue. */
+  overdueReadSeconds: 1,
+  /** The pause between two reads through a member that denies them. */
+  deniedReadSeconds: 30,
+  /** Entries that are not committed, stored or applied within this time have stalled. */
+  stallSeconds: 3,
+  /** How long watchers can stay behind before that is a problem, however few they are. */
+  slowWatchSeconds: 60,
   /** How long a linearizable read or a commit proves quorum while no majority responds. */
   quorumProofSeconds: 5,
   /** How long a member stays diverged while load prevents another exact comparison. */

@@ -2,6 +2,7 @@ import { dropOldestEntries } from '../../util/collections.ts';
 import { type Access, countVoters, getAccess, hasNoData, hasResponded, isUnstarted } from '../sample/access.ts';
 import { findReportedLeader, isSameLeader, type ReportedLeader } from '../sample/raft-status.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
+import { createCommitStallDetector } from './commit-stall.ts';
 import { type CordonedNode, createCordonTracker } from './cordoned-nodes.ts';
 import { createDivergenceDetector, type Divergence } from './divergence.ts';
 import { createEpisodeTracker } from './episode-tracker.ts';
@@ -14,7 +15,7 @@ import { createResetDetector } from './restart-detector.ts';
 import { createRollbackDetector, type Rollback } from './rollback.ts';
 import { createUnseenRestartTracker, type UnseenRestart } from './unseen-restart.ts';
 import { createValueChanges, type SampleTime, type ValueChanges } from './value-changes.ts';
-import { createCommitStallDetector, deriveWritesState, type WritesState } from './write-availability.ts';
+import { deriveWritesState, type WritesState } from './write-availability.ts';
 
 /** Cluster state that is derived across samples and stored as a list of changes. */
 export type ClusterValues = {

@@ -1,10 +1,20 @@
 import type { LabelFilter, MetricSet } from '../sample/metric-set.ts';
+import type { OwnReads } from '../sample/sample.ts';
 import { findKeyIndex, getHistogramIndex, selectSeries } from '../sample/series-index.ts';
 
 /** Two metrics pages of one member, and whether its process restarted in between. */
-export type PagePair = { readonly from: MetricSet; readonly to: MetricSet; readonly restarted: boolean };
+export type PagePair = {
+  readonly from: MetricSet;
+  readonly to: MetricSet;
+  readonly restarted: boolean;
+  /** The counts of etcdoc's own reads at the two pages. */
+  readonly ownReads?: readonly [from: OwnReads | undefined, to: OwnReads | undefined] | undefined;
+};
 
-/** Sums the increase of a counter family. As in PromQL, the new value counts as the increase after a reset. */
+/**
+ * Sums the increase of a counter family, without etcdoc's own reads. As in PromQL, the new value counts as the increase
+ * after a reset.
+ */
 export function computeIncrease(pair: PagePair, family: string, where?: LabelFilter): number | undefined {
   const { shape } = pair.to;
   const series = selectSeries(shape, family, where);
@@ -15,7 +25,19 @@ export function computeIncrease(pair: PagePair, family: string, where?: LabelFil
     const increase = computeSeriesIncrease(pair, index);
     if (increase !== undefined) sum = (sum ?? 0) + increase;
   }
-  return sum;
+  return sum && Math.max(0, sum - countOwnReads(pair, family));
+}
+
+/** Every read through a distant member takes over 100 ms, which etcd counts as a slow apply. */
+const ownCounts: ReadonlyMap<string, keyof OwnReads> = new Map([
+  ['etcd_mvcc_range_total', 'total'],
+  ['etcd_server_slow_apply_total', 'slow'],
+]);
+
+function countOwnReads({ ownReads }: PagePair, family: string): number {
+  const count = ownReads && ownCounts.get(family);
+  if (count === undefined || !ownReads?.[0] || !ownReads[1]) return 0;
+  return Math.max(0, ownReads[1][count] - ownReads[0][count]);
 }
 
 /** The observations of a histogram between two pages, per bucket (not cumulative). */

@@ -69,6 +69,7 @@ export function isJoining(moment: Moment, id: string): boolean {
  */
 export function measureStall(moment: Moment, id: string): number | undefined {
   const { previous } = moment;
+  if (previous && hasReusedPage(moment, id)) return measureStall(previous, id);
   const seconds = measureUnchangedIndex(moment, id);
   if (seconds !== 0 || previous === undefined) return seconds;
   // A stall ends once the member has what the others had a sample ago. Its Status can arrive after its metrics.
@@ -108,8 +109,14 @@ export function hasStoredEntry(moment: Moment, id: string): boolean {
 
 const indexColumn: ColumnDefinition = (moment, id) => {
   const member = moment.member(id);
-  return member && getCommitIndex(member);
+  return member && !hasReusedPage(moment, id) ? getCommitIndex(member) : undefined;
 };
+
+/** Whether the member's indexes come from the same page as in the previous sample, which is no new measurement. */
+function hasReusedPage(moment: Moment, id: string): boolean {
+  const { status, metrics } = moment.member(id) ?? {};
+  return status === undefined && metrics !== undefined && metrics.mono === moment.previous?.member(id)?.metrics?.mono;
+}
 
 const highestIndexColumn: ColumnDefinition = ({ sample: { members } }) =>
   members.reduce((highest, member) => Math.max(highest, getCommitIndex(member) ?? 0), 0);

@@ -43,7 +43,8 @@ function listPairs(start: Moment, end: Moment, id: string): PagePair[] {
     const after = to?.member(id)?.metrics;
     if (!before || !to || !after || to.sampleNumber <= from.sampleNumber) return;
     if (after.relay && after.mono === before.mono) return;
-    pairs.push({ from: before.set, to: after.set, restarted });
+    const ownReads = [from.member(id)?.ownReads, to.member(id)?.ownReads] as const;
+    pairs.push({ from: before.set, to: after.set, restarted, ownReads });
     from = to;
   };
   const resets = end.memberChanges(id, 'reset');

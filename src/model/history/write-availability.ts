@@ -1,5 +1,5 @@
 import { canAcceptWrites, hasNoData, isStatusDenied, isUnobservable, seesLeader } from '../sample/access.ts';
-import { countPendingProposals, findLeaderSample, getCommitIndex } from '../sample/raft-status.ts';
+import { countPendingProposals, findLeaderSample } from '../sample/raft-status.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import { sumSeries } from '../sample/series-index.ts';
 import { hasCommitted, provesQuorum, type QuorumProof } from './quorum-proof.ts';
@@ -51,34 +51,3 @@ export function sumWriteOutage(changes: WritesChanges, fromAt: number, toAt: num
 
 export const isDefragmenting = ({ metrics }: Pick<MemberSample, 'metrics'>): boolean =>
   metrics !== undefined && (sumSeries(metrics.set, 'etcd_disk_defrag_inflight') ?? 0) > 0;
-
-/** A proposal stays pending this long only if the raft log is stalled. */
-const minStallMs = 3000;
-
-/**
- * Returns a function that takes samples in order and reports since when (wall ms) the leader has had pending proposals
- * without a commit. Only a commit ends a stall, because writes still fail after the clients give up.
- */
-export function createCommitStallDetector(): (sample: ClusterSample) => number | undefined {
-  let lastCommit: { readonly leader: string; readonly index: number } | undefined;
-  let firstPending: ClusterSample | undefined;
-  let isStalled = false;
-  return (sample) => {
-    const member = findLeaderSample(sample);
-    const index = member && getCommitIndex(member);
-    // While the leader does not respond, the state of its raft log is unknown.
-    if (member === undefined || index === undefined) return isStalled ? firstPending?.at : undefined;
-    if (lastCommit?.index !== index || lastCommit.leader !== member.id) {
-      lastCommit = { leader: member.id, index };
-      firstPending = undefined;
-      isStalled = false;
-    }
-    const pending = countPendingProposals(member);
-    // Proposals stay pending until they are applied, which a defragmentation blocks.
-    if (pending && !isDefragmenting(member)) {
-      firstPending ??= sample;
-      isStalled ||= sample.mono - firstPending.mono >= minStallMs;
-    } else if (pending === 0 && !isStalled) firstPending = undefined;
-    return isStalled ? firstPending?.at : undefined;
-  };
-}

@@ -50,9 +50,9 @@ export function findDrainBlockers(facts: Facts, member: MemberView): readonly Re
     checkRoundTrips(context),
     checkSuspectedDisks(context) ?? checkSlowResponses(context),
   ];
-  const proof = checkWriteEvidence(context) ?? checkLeaderContact(context);
+  const proof = [checkReads(context), checkWriteEvidence(context)];
   const nodes = checkNodes(facts, member, others);
-  return sortBlockers([...quorum, ...problems, lastApiServer, nodes, proof, ...rejoin]);
+  return sortBlockers([...quorum, ...problems, lastApiServer, nodes, ...proof, ...rejoin]);
 }
 
 /** "1 healthy voter of 3 would remain, 2 needed" */
@@ -174,16 +174,32 @@ function checkSlowResponses({ facts, healthy }: DrainContext): Refusal | undefin
   return pending('response-time', `still measuring the response time of ${joinLabels(suspects)}`);
 }
 
-/** A follower that the leader cannot hear still stores every entry, but its vote is missing. */
-function checkLeaderContact({ facts, healthy }: DrainContext): Refusal | undefined {
-  const unproven = healthy.filter(({ leaderContact }) => leaderContact !== 'proven');
+/** Stored entries do not prove that the leader hears a member, or that the member applies them. A read does. */
+function checkReads({ facts, member, healthy }: DrainContext): Refusal | undefined {
+  // A slow leader delays all reads. It gets no yes anyway, and the gate is asked again once it has been moved.
+  if (member.role === 'leader' && member.reads === 'late' && findVoterProblem(member) !== undefined) return undefined;
+  // It takes several samples to tell a member that is slow from one late read.
+  const isSuspect = (other: MemberView) => other.reads === 'late' || (facts.isHistoryShort && other.hadLateRead);
+  const unproven = healthy.filter((other) => isSuspect(other) || (other.reads !== 'served' && other.reads !== 'heard'));
   if (unproven.length === 0 || healthy.length - unproven.length >= facts.quorum.needed) return undefined;
-  const failing = unproven.filter(({ leaderContact }) => leaderContact === 'failing');
-  const remedy = 'if this lasts, check the peer network in both directions';
-  if (failing.length > 0) return wait('leader-link', `reads through ${joinLabels(failing)} do not complete`, remedy);
+  const hidden = unproven.filter(({ sample }) => sample.status === undefined);
+  if (healthy.length - hidden.length < facts.quorum.needed && hidden.length > 0) {
+    const reason = `no read through ${joinLabels(hidden)} is possible: only ${plural(hidden, 'its', 'their')} metrics are reachable`;
+    return unknown(
+      'leader-link',
+      reason,
+      `make the client port of ${joinLabels(hidden)} reachable, or ask from another host`,
+    );
+  }
+  const late = unproven.filter(isSuspect);
+  const remedy = 'if this lasts, run etcdoc check';
+  if (late.length > 0) {
+    const reason = `reads through ${joinLabels(late)} do not complete in time`;
+    return facts.isHistoryShort ? unknown('leader-link', reason, remedy, true) : wait('leader-link', reason, remedy);
+  }
   return unknown(
     'leader-link',
-    `no proof yet that ${joinLabels(unproven)} ${plural(unproven, 'reaches', 'reach')} the leader`,
+    `${joinLabels(unproven)} ${plural(unproven, 'has', 'have')} not served a read yet`,
     remedy,
     true,
   );

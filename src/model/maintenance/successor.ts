@@ -15,6 +15,7 @@ export function pickSuccessor(facts: Facts): MemberView | undefined {
       followersB - followersA ||
       Number(isNodeAtRisk(a)) - Number(isNodeAtRisk(b)) ||
       Number(findVoterProblem(a) !== undefined) - Number(findVoterProblem(b) !== undefined) ||
+      Number(a.reads !== 'served') - Number(b.reads !== 'served') ||
       Number(isRecentlyStarted(a)) - Number(isRecentlyStarted(b)) ||
       // The member with the least unused space is the last to need a defragmentation.
       measureUnusedBytes(a) - measureUnusedBytes(b),

@@ -2,10 +2,12 @@ import {
   formatDuration,
   formatDurationRange,
   formatInteger,
+  formatSeconds,
   joinLabels,
   joinLabelsWithCommas,
   plural,
 } from '../../util/format.ts';
+import { isBreached } from '../core/severity.ts';
 import { timings } from '../core/timings.ts';
 import { findStalledScrapeUrl, lacksAddress, seesLeader } from '../sample/access.ts';
 import { servesPeersOnly } from '../sample/peer-port-sample.ts';
@@ -63,15 +65,19 @@ export function findVoterProblem(member: MemberView): VoterProblem | undefined {
   }
 }
 
+/** Fits slow reads as well as reads that never complete, which look the same at first. */
+const lateReadsText = 'does not serve reads in time';
+
 /** The problems that can leave a member's state and disk latency normal. */
 function findWeakness(member: MemberView): VoterProblem | undefined {
-  const { starvation, isFlapping, hasSlowReads, leaderLosses, sample } = member;
+  const { starvation, isFlapping, reads, slowWriteSeconds, leaderLosses, sample } = member;
   const minor = { isTransient: true, isMinor: true };
   if (member.isUnheard) return { ...minor, text: 'does not reach the leader' };
   if (member.packetLoss) return { ...minor, text: `${member.packetLoss.isMeasured ? '' : 'possibly '}loses packets` };
   if (starvation?.isHarmful) return { ...minor, text: describeStarvation(starvation) };
   if (isFlapping) return { ...minor, text: 'keeps dropping out' };
-  if (hasSlowReads) return { ...minor, text: 'serves reads slowly' };
+  if (reads === 'slow') return { ...minor, text: lateReadsText };
+  if (slowWriteSeconds) return { ...minor, text: `took ${formatSeconds(slowWriteSeconds)} for a test write` };
   if (findStalledScrapeUrl(sample) !== undefined) return { ...minor, text: 'does not serve its metrics in time' };
   return leaderLosses && { ...minor, text: 'keeps losing the leader' };
 }
@@ -111,6 +117,13 @@ const issueProblems: Readonly<Record<MemberIssue, (member: MemberView) => VoterP
     isTransient: true,
   }),
   'old-term': () => ({ text: 'does not follow the current leader yet', isTransient: true, isMinor: true }),
+  'not-serving': ({ readings: { applyLagSeconds } }) => {
+    const { value = 0, level } = applyLagSeconds;
+    const text = isBreached(level)
+      ? `is at least ${formatDuration(Math.floor(value))} behind in applying entries`
+      : lateReadsText;
+    return { text, isTransient: value < timings.diskStallSeconds };
+  },
   slow: ({ slowness }) => ({
     text: `is SLOW${slowness ? ` (${formatSlowness(slowness)})` : ''}`,
     excess: slowness?.excess,
@@ -153,15 +166,13 @@ export function countEntriesBehind({ readings }: MemberView): number | undefined
 export const isCaughtUp = (member: MemberView): boolean =>
   (countEntriesBehind(member) ?? Number.POSITIVE_INFINITY) <= maxCaughtUpLag;
 
-/** Whether a voter lags and has not been seen storing an entry. The next samples show whether it is stalled. */
+/** Whether a voter has an overdue read, or lags without storing entries. The next samples show if it is stalled. */
 export const hasSuspectedStall = ({ members }: ClusterView): boolean =>
-  members.some(
-    (member) =>
-      isVoter(member) &&
-      member.isDiskUnverified &&
-      (member.readings.raftIndexLag.value ?? 0) > 0 &&
-      !hasIssue(member, 'stalled'),
-  );
+  members.some((member) => {
+    if (!isVoter(member) || hasIssue(member, 'stalled') || hasIssue(member, 'not-serving')) return false;
+    const isBehind = member.isDiskUnverified && (member.readings.raftIndexLag.value ?? 0) > 0;
+    return isBehind || member.sample.isReadOverdue === true;
+  });
 
 const getUptime = (member: MemberView): number | undefined =>
   member.readings.uptimeSeconds.value ?? member.recalledUptimeSeconds;

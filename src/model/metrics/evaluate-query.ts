@@ -1,11 +1,13 @@
 import { getOrCreate } from '../../util/collections.ts';
+import { measureApplyLag } from '../history/apply-lag.ts';
 import { measureStall } from '../history/member-history.ts';
 import type { Moment } from '../history/moment.ts';
 import { getClockOffsetMs } from '../history/process-start.ts';
 import { measureRevisionRate } from '../history/rate-over-time.ts';
+import { confirmReadDelay, measureReadDelay, slowReadSeconds } from '../history/read-delay.ts';
 import type { HostCounter, HostGauge, HostSample } from '../sample/host-sample.ts';
 import { findHighestStatus } from '../sample/raft-status.ts';
-import type { MetricsSample, StatusSample } from '../sample/sample.ts';
+import type { MemberSample, MetricsSample, StatusSample } from '../sample/sample.ts';
 import { sumSeries } from '../sample/series-index.ts';
 import { evaluateRoundTrip } from './evaluate-round-trip.ts';
 import {
@@ -47,7 +49,7 @@ export function evaluateQuery(query: MetricQuery, context: MetricContext): Evalu
     case 'lag':
       return evaluateLag(query.field, context);
     case 'stall':
-      return evaluateStall(context);
+      return evaluateStall(query, context);
     case 'revisionRate':
       return evaluateRevisionRate(context);
     case 'linearizable':
@@ -97,23 +99,21 @@ function evaluateStatus(field: StatusField, { member }: MetricContext): Evaluati
   return knownValue(Number(value));
 }
 
-/** Half of the default warning threshold. The collector repeats a slower read. */
-export const slowReadSeconds = 0.25;
-
-/** One slow read can be a handshake or chance, so its level counts only if the previous read was as slow. */
 function evaluateLinearizable({ member, moment }: MetricContext): Evaluation {
-  const read = member.linearizable;
-  if (!read) return unknownValue('not-asked');
-  if (read.seconds === undefined) return unknownValue('down');
-  if (read.seconds <= slowReadSeconds) return knownValue(read.seconds);
-  const earlier = moment.findLast((past) => past.member(member.id)?.linearizable?.at !== read.at);
-  const previous = earlier?.member(member.id)?.linearizable;
-  const confirmedValue = previous ? Math.min(read.seconds, previous.seconds ?? read.seconds) : 0;
-  return { ...stillCollecting(moment.sample.intervalSeconds), value: read.seconds, confirmedValue };
+  const seconds = measureReadDelay(moment, member.id);
+  if (seconds === undefined) return member.linearizable ? unknownValue('not-allowed') : explainNoRead(member);
+  if (seconds <= slowReadSeconds) return knownValue(seconds);
+  const confirmedValue = confirmReadDelay(moment, member.id);
+  const collecting = stillCollecting(moment.sample.intervalSeconds);
+  if (Number.isFinite(seconds)) return { ...collecting, value: seconds, confirmedValue };
+  return confirmedValue > slowReadSeconds ? unknownValue('down') : collecting;
 }
 
-function evaluateStall({ moment, member }: MetricContext): Evaluation {
-  const seconds = measureStall(moment, member.id);
+const explainNoRead = (member: MemberSample): Evaluation =>
+  member.status === undefined && member.metrics ? explainNoStatus(member) : unknownValue('not-asked');
+
+function evaluateStall({ of }: QueryOfKind<'stall'>, { moment, member }: MetricContext): Evaluation {
+  const seconds = (of === 'stored' ? measureStall : measureApplyLag)(moment, member.id);
   return seconds === undefined ? explainNoStatus(member) : knownValue(seconds);
 }
 

@@ -26,8 +26,8 @@ export type MetricQuery =
   | { readonly kind: 'revisionRate' }
   /** The lag behind the most advanced member in the same sample. */
   | { readonly kind: 'lag'; readonly field: 'raftIndex' | 'revision' }
-  /** Seconds for which the member has stored no raft entry although others had more. */
-  | { readonly kind: 'stall' }
+  /** Seconds for which the member has stored no entry although others had more, or has left one unapplied. */
+  | { readonly kind: 'stall'; readonly of: 'stored' | 'applied' }
   /** Seconds since the unix time in a gauge; unknown when that is 0. */
   | { readonly kind: 'since'; readonly family: string }
   /** Data growth in bytes per second. `of` is the size. */
@@ -36,7 +36,7 @@ export type MetricQuery =
   | { readonly kind: 'untilFull'; readonly inUse: MetricQuery; readonly quota: MetricQuery }
   /** The value of `of`, or unknown if that is -1, which means no quota. */
   | { readonly kind: 'quota'; readonly of: MetricQuery }
-  /** How long the last linearizable read took, in seconds. */
+  /** How long the last linearizable read took or has been waiting, in seconds. */
   | { readonly kind: 'linearizable' };
 
 export type QueryOfKind<Kind extends MetricQuery['kind']> = Extract<MetricQuery, { kind: Kind }>;

@@ -65,6 +65,12 @@ export function getCommitIndex({ status, metrics }: Pick<MemberSample, 'status' 
     : undefined;
 }
 
+/** Reads the applied index from Status, or else from a metrics page, where it is 0 until etcd has loaded its WAL. */
+export function getAppliedIndex({ status, metrics }: Pick<MemberSample, 'status' | 'metrics'>): number | undefined {
+  if (status) return Number(status.appliedIndex) || undefined;
+  return (metrics && sumSeries(metrics.set, 'etcd_server_proposals_applied_total')) || undefined;
+}
+
 export const countPendingProposals = ({ metrics }: MemberSample): number | undefined =>
   metrics && sumSeries(metrics.set, 'etcd_server_proposals_pending');
 

@@ -145,12 +145,15 @@ export type Relay = {
   readonly pod?: string | undefined;
 };
 
-/** The latency or error of a linearizable read. Samples repeat it until the next read, which has a different `at`. */
+/** The latency or error of a linearizable read. Samples repeat it until the next read ends, which has another `at`. */
 export type LinearizableSample = {
   readonly at: number;
   readonly seconds?: number | undefined;
   readonly error?: SampleError | undefined;
 };
+
+/** How many reads etcdoc itself has sent to a member, and how many of them etcd has counted as slow applies. */
+export type OwnReads = { readonly total: number; readonly slow: number };
 
 /** One poll of one member. A part that could not be read is undefined, and its error field is set. */
 export type MemberSample = {
@@ -170,6 +173,8 @@ export type MemberSample = {
   readonly linearizable?: LinearizableSample | undefined;
   /** A newer linearizable read has had no response for a second. */
   readonly isReadOverdue?: boolean | undefined;
+  /** Set by every poll of etcd's API. Recordings up to 0.18 lack it, and have a linearizable read only now and then. */
+  readonly ownReads?: OwnReads | undefined;
   /** Measured only after a late response, and only on the host of another member. */
   readonly tcp?: TcpSample | undefined;
   /** The raft index at which the member last announced its start, if the local WAL has that entry. */

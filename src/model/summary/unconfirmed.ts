@@ -1,6 +1,7 @@
-import { formatSeconds } from '../../util/format.ts';
+import { formatSeconds, joinLabels } from '../../util/format.ts';
 import { findCheck } from '../checks/custom-thresholds.ts';
 import type { CheckId } from '../core/check-id.ts';
+import { timings } from '../core/timings.ts';
 import { rttAssessmentSeconds } from '../metrics/evaluate-round-trip.ts';
 import { getMetricLevels } from '../metrics/thresholds.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
@@ -12,7 +13,20 @@ export type UnconfirmedProblem = { readonly check: CheckId; readonly text: strin
 /** Omits disabled checks. */
 export function listUnconfirmed(view: ClusterView): readonly UnconfirmedProblem[] {
   const text = view.unmeasured?.some(({ check }) => check === 'peer-rtt-p99') ? describeSlowNetwork(view) : undefined;
-  return text === undefined ? [] : [{ check: 'peer-rtt-p99', windowSeconds: rttAssessmentSeconds, text }];
+  const network: UnconfirmedProblem[] = text
+    ? [{ check: 'peer-rtt-p99', windowSeconds: rttAssessmentSeconds, text }]
+    : [];
+  return [...network, ...listSlowWatches(view)];
+}
+
+function listSlowWatches({ members, findings, disabledChecks, historySeconds }: ClusterView): UnconfirmedProblem[] {
+  const check = 'slow-watchers';
+  const isJudged = historySeconds >= timings.slowWatchSeconds || findings.some((finding) => finding.check === check);
+  const affected = members.filter(({ readings }) => (readings.slowWatchers.value ?? 0) > 0);
+  if (isJudged || affected.length === 0 || disabledChecks?.includes(check) !== false) return [];
+  return [
+    { check, windowSeconds: timings.slowWatchSeconds + 5, text: `watches on ${joinLabels(affected)} are behind` },
+  ];
 }
 
 /** The titles of the checks that need more history. */

@@ -32,11 +32,15 @@ export function assessCluster(view: ClusterView | undefined, failOn: FailOn = 'c
   return { verdict: verdicts[worst], exitCode: fails ? 1 : 0 };
 }
 
-/** More samples distinguish a partition from an election, divergence from a race, and slowness from a burst. */
-export const needsMoreSamples = ({ members, leader }: ClusterView): boolean =>
+/** More samples tell a partition or a stall from an election, divergence from a race, and slowness from a burst. */
+export const needsMoreSamples = ({ members, leader, isLeaderWorking, commitsStalledSince }: ClusterView): boolean =>
   members.some(
     (member) =>
       member.mayHaveDiverged ||
+      (member.role === 'leader' &&
+        member.sample.metrics !== undefined &&
+        isLeaderWorking === false &&
+        commitsStalledSince === undefined) ||
       (hasSuspectedLatency(member) && !members.some(({ slowness }) => slowness)) ||
       member.readings.linearizableReadSeconds.unknown?.reason === 'collecting' ||
       (leader.id !== undefined &&

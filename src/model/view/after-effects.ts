@@ -85,10 +85,14 @@ function listEndedPacketLosses(moment: Moment): readonly Disturbance[] {
 /** Whether the time after the disturbance breaches the default threshold by itself. A gauge has no window. */
 function hasContinued(moment: Moment, id: string, { metric }: Measurement, { endedAt }: Disturbance): boolean {
   const member = moment.member(id);
-  if (member === undefined || metric === undefined || !isInRegistry(metric)) return false;
+  if (metric === undefined || !isInRegistry(metric)) return false;
   const { query, levels } = metricRegistry[metric];
+  if (query.kind === 'linearizable')
+    return (member ? [member] : moment.sample.members).some(
+      ({ linearizable }) => (linearizable?.at ?? 0) > endedAt + 1000,
+    );
+  if (member === undefined) return false;
   if (query.kind === 'gauge') return true;
-  if (query.kind === 'linearizable') return (member.linearizable?.at ?? 0) > endedAt + 1000;
   const seconds = (moment.at - endedAt) / 1000 - settleSeconds;
   if (seconds <= 0 || query.kind === 'roundTrip') return false;
   const context = { moment, member, pageSpan: () => getPageSpan(moment, id, seconds) };

@@ -62,6 +62,7 @@ export const causeIds = [
   'same-name',
   'node-without-member',
   'peer-name-unresolved',
+  'not-serving',
 ] as const;
 
 export type CauseId = (typeof causeIds)[number];
@@ -113,7 +114,7 @@ export type Cause = {
   readonly exports?: string | undefined;
   /** A tempting mistake to warn against: "drain or restart cp-1". */
   readonly dont?: string | undefined;
-  readonly chart: ChartId;
+  readonly chart: AnyChart;
   /** The checks whose findings support this cause. Empty if it rests on readings alone. */
   readonly because: readonly CheckId[];
   /** The supporting findings and their consequences. */

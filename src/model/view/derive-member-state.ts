@@ -24,6 +24,7 @@ import { hasConnectedPeer } from '../sample/peer-link-state.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { sumSeries } from '../sample/series-index.ts';
 import { isAlarmActive } from './alarms.ts';
+import type { ReadState } from './member-reads.ts';
 import {
   type CurrentMemberState,
   type MemberIssue,
@@ -40,6 +41,7 @@ export type StateEvidence = {
   readonly alarms: readonly Alarm[];
   /** Reads a metric against the default thresholds, ignoring the config file. */
   readonly read: (metric: MetricId) => Reading;
+  readonly reads: ReadState;
   readonly slowness?: Slowness | undefined;
 };
 
@@ -127,6 +129,8 @@ const issueRules: Readonly<Record<MemberIssue, (evidence: StateEvidence, context
     if (status?.leaderId === undefined || leader.id === undefined) return false;
     return status.leaderId !== leader.id || status.term !== (leader.spans.at(-1)?.term ?? status.term);
   },
+  'not-serving': ({ member, reads, read }) =>
+    reads === 'blocked' || (!isLearner(member) && isBreached(read('applyLagSeconds').level)),
   slow: ({ slowness }) => slowness !== undefined,
   lagging: ({ read }) => isBreached(read('raftIndexLag').level) || isBreached(read('applyBacklog').level),
   'snapshot-transfer': ({ member, read }) =>

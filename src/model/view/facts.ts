@@ -26,8 +26,9 @@ import { deriveControlPlane } from './control-plane.ts';
 import { deriveMemberState, type StateEvidence } from './derive-member-state.ts';
 import { isFailingOnLiveHost } from './failed-boot.ts';
 import { deriveHealth } from './health.ts';
-import { addLeaderLosses, assessLeaderContact, isUnheardByLeader } from './leader-contact.ts';
+import { addLeaderLosses, isUnheardByLeader } from './leader-contact.ts';
 import { deriveLeadership, isLeaderUnstable } from './leadership.ts';
+import { deriveReadState, hadLateRead } from './member-reads.ts';
 import type { MemberState } from './member-state.ts';
 import { sortMembers } from './members.ts';
 import { findNodeShortfall } from './node-return.ts';
@@ -66,6 +67,7 @@ export function deriveFacts(moment: Moment, windowSeconds: number, options: Read
         ...own,
         alarms: alarms.filter(({ memberId }) => memberId === own.member.id),
         latency: latency?.get(own.member.id),
+        reads: deriveReadState(moment, own.member),
         slowness: findSlowness(own, otherVoters, options),
       };
       return deriveMemberView(evidence, deriveMemberState(evidence, { moment, leader }), leader);
@@ -144,7 +146,7 @@ type MemberEvidence = StateEvidence &
   Pick<MemberView, 'latency'> & { readonly context: MetricContext };
 
 function deriveMemberView(evidence: MemberEvidence, state: MemberState, leader: Facts['leader']): MemberView {
-  const { context, alarms, read, links } = evidence;
+  const { context, alarms, read, reads, links } = evidence;
   const { member, moment } = context;
   const readings = dropStaleDiskLatency(evidence.readings);
   const episodes = listEpisodes(moment, member.id);
@@ -160,6 +162,7 @@ function deriveMemberView(evidence: MemberEvidence, state: MemberState, leader: 
     alarms,
     secondsSinceRestart: getSecondsSinceRestart(moment, member.id),
     state,
+    reads,
     slowness: evidence.slowness,
     isApiReachable: moment.sample.clusterId !== undefined,
     isExpected,
@@ -185,11 +188,11 @@ function deriveMemberView(evidence: MemberEvidence, state: MemberState, leader: 
     isDiskUnverified: !hasStoredEntry(moment, member.id),
     slowness: evidence.slowness,
     starvation: assessStarvation(moment, { id: member.id, label, sample: member, readings }, symptoms),
-    leaderContact: assessLeaderContact(moment, member, leader),
+    reads,
+    hadLateRead: hadLateRead(moment, member.id),
     lostPeers: listLostPeers(moment, member),
     isUnheard: isUnheardByLeader(moment, member, leader),
     packetLoss: hasResponded(member) ? findPacketLoss(moment, member.id) : undefined,
-    hasSlowReads: isBreached(read('linearizableReadSeconds').level) && !isExpected('linearizableReadSeconds'),
     isFlapping: findEpisodeSeries(moment, member.id).length > 0,
     mayHaveSlowNetwork: canHaveSlowNetwork(evidence),
     latency: evidence.latency,

@@ -25,6 +25,8 @@ export type Finding = {
   readonly inhibitedBy?: 'planned-reboot' | 'outage-over' | 'defragmentation' | 'learner' | undefined;
   /** What the finding is left over from: "cp-2 was down until 12s ago". */
   readonly afterEffectOf?: string | undefined;
+  /** The check has already waited for the problem to last, so its alert does not. */
+  readonly hasLasted?: true | undefined;
   /** A new warning whose alert has not fired yet. It is listed, but does not change the state of the cluster. */
   readonly isPending?: boolean | undefined;
   /** Set on a symptom that no cause explains: the evidence at hand, and the diagnostic to run. */

@@ -1,5 +1,5 @@
 import { unknownReasons } from '../core/reading.ts';
-import { isBreached, type Level } from '../core/severity.ts';
+import { getSeverityMarker, isBreached, type Level } from '../core/severity.ts';
 import { timings } from '../core/timings.ts';
 import { type AnyMetricId, getReading, isInRegistry, type Readings } from '../metrics/custom-metrics.ts';
 import type { MetricId } from '../metrics/registry.ts';
@@ -8,6 +8,7 @@ import {
   getAccess,
   hasNoData,
   hasOnlyTunnel,
+  isLearner,
   isScrapeSkipped,
   isStatusDenied,
 } from '../sample/access.ts';
@@ -25,6 +26,7 @@ type HealthFacts = {
   readonly alarms: readonly Alarm[];
   readonly secondsSinceRestart: number;
   readonly state: MemberState;
+  readonly reads: MemberView['reads'];
   readonly slowness: MemberView['slowness'];
   /** Whether a breach of this metric is expected, such as the after-effect of an outage. */
   readonly isExpected: (metric: MetricId) => boolean;
@@ -90,17 +92,32 @@ const healthRules: readonly HealthRule[] = [
     matches: (facts) => hasIssue(facts, 'stalled'),
     text: () => 'its replication is stalled, so it does not count toward quorum',
   },
+  {
+    label: 'STALLED',
+    level: 'critical',
+    matches: (facts) => hasIssue(facts, 'not-serving'),
+    text: () => 'stores entries and votes, but its clients wait',
+  },
   { label: 'SLOW', level: 'warning', matches: isSlow },
   { label: 'LAG', level: 'warning', matches: isAnyBreached('raftIndexLag', 'applyBacklog') },
   { label: 'WARN', level: 'warning', matches: (facts) => facts.isApiReachable && hasIssue(facts, 'api-unreachable') },
   { label: 'WARN', level: 'warning', matches: (facts) => listLevels(facts).some(isBreached) },
   { label: 'UNKNOWN', level: 'unknown', matches: ({ member }) => isStatusDenied(member) },
+  {
+    label: 'UNKNOWN',
+    level: 'unknown',
+    matches: ({ member, reads }) =>
+      member.status !== undefined && !isLearner(member) && (reads === 'late' || reads === 'untested'),
+    text: () => 'has not served the last linearizable read in time',
+  },
   { label: 'NOMETRICS', level: 'unknown', matches: ({ member }) => getAccess(member) === 'api-only' },
   {
     label: 'RESTARTED',
     level: 'ok',
     matches: ({ secondsSinceRestart }) => secondsSinceRestart <= timings.recentRestartSeconds,
   },
+  // The metrics show no problem, but only a read would show that the member serves its clients.
+  { label: 'NOAPI', level: 'ok', matches: ({ member }) => getAccess(member) === 'metrics-only' },
 ];
 
 /** The level is that of the matching rule, raised to critical if any reading is critical. */
@@ -143,6 +160,7 @@ function describeStart(member: MemberSample, phase: StartPhase): string {
 
 /** A slow link is a warning at both ends, but only `slowness` says which member it is due to. */
 function isSlow(facts: HealthFacts): boolean {
+  if (facts.reads === 'slow') return true;
   return isAnyBreached('walFsyncP99', 'backendCommitP99', ...(facts.slowness ? [facts.slowness.metric] : []))(facts);
 }
 
@@ -156,6 +174,16 @@ const listLevels = (facts: HealthFacts): readonly Level[] =>
 function getLevel(facts: HealthFacts, metric: AnyMetricId): Level {
   const { level } = getReading(facts, metric);
   return isBreached(level) && isInRegistry(metric) && facts.isExpected(metric) ? 'ok' : level;
+}
+
+/** The LAG column counts missing entries, but shows a time such as `12s!!` while a member applies entries late. */
+export function formatApplyLag({
+  applyLagSeconds: { value = 0, level },
+  standstillSeconds,
+}: Readings): string | undefined {
+  if (!isBreached(level) || isBreached(standstillSeconds.level)) return undefined;
+  const time = value < 100 ? `${Math.round(value)}s` : `${Math.round(value / 60)}m`;
+  return time + getSeverityMarker(level);
 }
 
 /** Lists possible reasons for a timeout. The error comes last, because a narrow screen truncates the text. */

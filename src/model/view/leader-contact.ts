@@ -9,31 +9,12 @@ import {
 import { getElectionTime, getReturnTime, isUnheardSince } from '../history/link-evidence.ts';
 import { measureLeaderless } from '../history/member-history.ts';
 import type { Moment } from '../history/moment.ts';
-import { findOlderPage, getPageSpan, rankIncreases, sumIncrease } from '../history/page-span.ts';
+import { findOlderPage, getPageSpan, rankIncreases } from '../history/page-span.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { isUnavailable } from './member-state.ts';
 import { findLeader } from './members.ts';
 import { findLastPacketLoss } from './packet-loss.ts';
-import type { ClusterView, LeaderContact, MemberView } from './view.ts';
-
-/**
- * Whether the leader has recently heard from a member. Stored entries prove only the other direction. The proof is a
- * linearizable read through the member, or the leader's count of the bytes that it received.
- */
-export function assessLeaderContact(
-  moment: Moment,
-  member: MemberSample,
-  leader: ClusterView['leader'],
-): LeaderContact {
-  const { id, linearizable: read, isReadOverdue, status } = member;
-  if (leader.id === undefined) return 'unproven';
-  if (status && (isReadOverdue || (read?.error && read.error.kind !== 'auth'))) return 'failing';
-  if (id === leader.id) return 'proven';
-  const first = moment.since(Math.max(timings.leaderProofSeconds, 2.5 * moment.sample.intervalSeconds));
-  if (read?.seconds !== undefined && read.at >= Math.max(first.at, leader.since ?? 0)) return 'proven';
-  const span = getPageSpan(moment, leader.id, trafficSeconds);
-  return sumIncrease(span, 'etcd_network_peer_received_bytes_total', { From: id }) > 0 ? 'proven' : 'unproven';
-}
+import type { ClusterView, MemberView } from './view.ts';
 
 /** A follower responds to several heartbeats in this time. */
 const trafficSeconds = 2;

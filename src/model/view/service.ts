@@ -1,13 +1,14 @@
-import { plural } from '../../util/format.ts';
+import { joinLabels, plural } from '../../util/format.ts';
 import { areAlarmsHidden, areMembersKnown, seesLeader } from '../sample/access.ts';
 import type { ErrorCode, SampleError } from '../sample/sample.ts';
 import type { Facts } from './facts.ts';
+import { hasCompletedRead } from './member-reads.ts';
 import { hasIssue } from './member-state.ts';
 import { countsTowardsQuorum, getBestCaseMargin } from './quorum.ts';
 
 /**
  * What the evidence says about clients' reads and writes. Only `works` allows the claim that both work.
- * `writes`: no linearizable read is known. `no-connection`: every API fails the TLS handshake on the server's side.
+ * `writes`: a linearizable read is missing. `no-connection`: every API fails the TLS handshake on the server's side.
  */
 export type ServiceState = 'works' | 'writes' | 'no-connection' | 'alarms-hidden' | 'unknown';
 
@@ -18,31 +19,34 @@ export function assessService(facts: Facts): ServiceState {
   if (areAlarmsHidden(members.map(({ sample }) => sample))) return 'alarms-hidden';
   const hasQuorum = quorum.state === 'ok' && getBestCaseMargin(quorum) >= 0;
   if (!hasQuorum || alarms.length > 0 || commitsStalledSince !== undefined || !facts.isLeaderWorking) return 'unknown';
-  const hasApi = members.some(({ sample }) => sample.status !== undefined && seesLeader(sample));
+  const hasApi = members.some(
+    (member) => member.sample.status !== undefined && seesLeader(member.sample) && !hasIssue(member, 'not-serving'),
+  );
   const reads = assessReads(facts);
   if (reads === 'fail' || !hasApi) return 'unknown';
   return reads === 'work' ? 'works' : 'writes';
 }
 
-/** Uses the latest linearizable read under this leader. A failure counts only on a healthy member. */
+/** Reads work if a member has served one, however slowly, and no other that should have is still in doubt. */
 export function assessReads({ members, leader }: Pick<Facts, 'members' | 'leader'>): 'work' | 'fail' | 'unknown' {
-  const reads = members.flatMap((member) => {
-    const read = member.sample.linearizable;
-    const isServing = countsTowardsQuorum(member) && !hasIssue(member, 'defragmenting');
-    return read && (read.error === undefined || (isServing && read.error.kind !== 'auth')) ? read : [];
-  });
-  const [latest] = reads.sort((a, b) => b.at - a.at);
-  if (latest?.error !== undefined) return 'fail';
-  return latest !== undefined && latest.at >= (leader.since ?? Number.POSITIVE_INFINITY) ? 'work' : 'unknown';
+  const readers = members.filter((member) => !hasIssue(member, 'defragmenting') && !hasIssue(member, 'not-serving'));
+  const served = readers.filter(({ sample }) => hasCompletedRead(sample, leader.since));
+  const isInDoubt = readers.some(
+    (member) => member.reads === 'late' && countsTowardsQuorum(member) && !served.includes(member),
+  );
+  if (served.length === 0) return isInDoubt ? 'fail' : 'unknown';
+  return isInDoubt ? 'unknown' : 'work';
 }
 
 /** The state in one sentence. */
 export function describeService(facts: Facts): string {
+  const stuck = facts.members.filter((member) => hasIssue(member, 'not-serving'));
+  const exception = stuck.length === 0 ? '' : `, but not through ${joinLabels(stuck, 'or')}`;
   switch (assessService(facts)) {
     case 'works':
-      return 'Reads and writes work.';
+      return `Reads and writes work${exception}.`;
     case 'writes':
-      return 'Writes work.';
+      return `Writes work${exception}.`;
     case 'no-connection': {
       const scope = areMembersKnown(facts) ? '' : ` to ${plural(facts.endpoints, 'this endpoint', 'these endpoints')}`;
       return `Clients cannot connect${scope}.${isStoringWrites(facts) ? ' Open connections still work.' : ''}`;

@@ -10,7 +10,6 @@ import { usualFactor } from '../metrics/latency/allowance.ts';
 import { countAbove } from '../metrics/quantile.ts';
 import { withLevel } from '../metrics/read-metric.ts';
 import { type MetricId, metricRegistry } from '../metrics/registry.ts';
-import { getAccess } from '../sample/access.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { type MemberReadings, type ReadingOptions, readMemberMetrics } from './readings.ts';
 
@@ -25,7 +24,6 @@ const slownessLabels = {
   walFsyncP99: 'fsync p99',
   backendCommitP99: 'commit p99',
   peerRttP99: 'peer RTT',
-  linearizableReadSeconds: 'read latency',
 } as const;
 
 /** "fsync p99 505 ms" */
@@ -45,7 +43,6 @@ export function findSlowness(
     walFsyncP99: read('walFsyncP99'),
     backendCommitP99: read('backendCommitP99'),
     peerRttP99: findSlowLink(links, otherVoters),
-    linearizableReadSeconds: findSlowRead(own, otherVoters),
   };
   const slow = (Object.keys(latencies) as Slowness['metric'][]).flatMap((metric) => {
     const { level = 'unknown', value: seconds = 0 } = latencies[metric] ?? {};
@@ -94,17 +91,6 @@ function findSlowLink(links: readonly Reading[], otherVoters: readonly MeasuredM
   // If all links are about as slow, the problem is the network and not this member.
   const isShared = others.length > 0 && value <= usualFactor * Math.min(...others);
   return isShared && reading.level === 'warning' ? undefined : reading;
-}
-
-/**
- * A read waits for the member's disk and network, so it replaces missing metrics. It includes the network delay from
- * etcdoc, and so counts only relative to the other voters.
- */
-function findSlowRead(own: MeasuredMember, otherVoters: readonly MeasuredMember[]): Reading | undefined {
-  if (getAccess(own.context.member) !== 'api-only') return undefined;
-  const reading = own.read('linearizableReadSeconds');
-  const others = otherVoters.flatMap(({ read }) => read('linearizableReadSeconds').value ?? []);
-  return (reading.value ?? 0) > usualFactor * Math.min(...others) ? reading : undefined;
 }
 
 /** A slow RTT counts only if two records in a row show it. */

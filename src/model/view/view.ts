@@ -28,6 +28,7 @@ import type {
 import type { Cause } from './cause.ts';
 import type { ControlPlaneView } from './control-plane.ts';
 import type { Alert, EventEntry, Finding, UnmeasuredCheck } from './finding.ts';
+import type { ReadState } from './member-reads.ts';
 import type { MemberState } from './member-state.ts';
 import type { NodeShortfall } from './node-return.ts';
 import type { PacketLoss } from './packet-loss.ts';
@@ -193,6 +194,7 @@ export type HealthLabel =
   | 'LAG'
   | 'WARN'
   | 'NOMETRICS'
+  | 'NOAPI'
   | 'UNKNOWN'
   | 'RESTARTED'
   | 'ok';
@@ -234,9 +236,9 @@ export type MemberView = {
   /** The measurement behind the issue `slow`. */
   readonly slowness?: Slowness | undefined;
   readonly starvation?: Starvation | undefined;
-  readonly leaderContact?: LeaderContact | undefined;
-  /** Its linearizable reads exceed the default threshold. */
-  readonly hasSlowReads?: boolean | undefined;
+  readonly reads: ReadState;
+  /** One of the two reads before the last was late. */
+  readonly hadLateRead?: boolean | undefined;
   /** It has dropped out repeatedly, and is expected to again. */
   readonly isFlapping?: boolean | undefined;
   /** The ids of the peers to which its page shows no connection, if there are any. */
@@ -250,6 +252,8 @@ export type MemberView = {
   readonly mayHaveSlowNetwork?: boolean | undefined;
   /** Why a write test through this member failed. */
   readonly writeError?: string | undefined;
+  /** How long each write of that test took, if that is too long. */
+  readonly slowWriteSeconds?: number | undefined;
   /** One sample showed a revision that contradicts the other members. The next samples confirm or refute that. */
   readonly mayHaveDiverged?: boolean | undefined;
   /** The age of metrics that a peer daemon relayed. Undefined if they were scraped directly. */
@@ -279,6 +283,3 @@ export const blankView: ClusterView = {
   alerts: [],
   events: [],
 };
-
-/** `failing`: a linearizable read through the member has failed, or is still waiting. */
-export type LeaderContact = 'proven' | 'unproven' | 'failing';

@@ -13,6 +13,7 @@ import { getReading } from '../../model/metrics/custom-metrics.ts';
 import type { MetricEntry } from '../../model/metrics/registry/entry.ts';
 import type { MetricId } from '../../model/metrics/registry.ts';
 import { getMetricLevels } from '../../model/metrics/thresholds.ts';
+import { formatApplyLag } from '../../model/view/health.ts';
 import { isOverdue } from '../../model/view/node-return.ts';
 import { isVoter } from '../../model/view/quorum.ts';
 import {
@@ -100,6 +101,8 @@ function selectContent(member: MemberView, column: MemberColumn, display: Displa
   if (column.key === 'age')
     return span(member.ageSeconds === undefined ? 'never' : formatDuration(member.ageSeconds), 'dim');
   if (column.entry === undefined) return span('-');
+  const applyLag = column.key === 'raftIndexLag' ? formatApplyLag(member.readings) : undefined;
+  if (applyLag !== undefined) return span(applyLag, pickTone(member.readings.applyLagSeconds));
   const reading = getReading(member, column.key);
   const mark = getSeverityMarker(reading.level);
   const isWide = column.key === 'quotaUsedRatio' && column.width === quotaColumns;

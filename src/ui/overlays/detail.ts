@@ -219,7 +219,7 @@ function listRaftFields(member: MemberView, display: Display): PageField[] {
     ['raft index', index],
     ['revision', status ? formatInteger(status.revision) : ''],
     ['leader id', sanitize(status?.leaderId, display)],
-    ...listMetricFields(member, ['raftIndexLag', 'applyBacklog']),
+    ...listMetricFields(member, ['raftIndexLag', 'applyBacklog', 'applyLagSeconds']),
     ...listMetricFields(member, ['dbSizeBytes', 'dbInUseBytes', 'quotaBytes', 'quotaUsedRatio']),
   ];
 }

@@ -14,26 +14,32 @@ import { createSampler, findSampledNode, waitUntilApplied } from './cluster-node
 
 const { startTestCluster } = setUpPolling();
 const names = ['cp-1', 'cp-2', 'cp-3'];
-const rareReads = { linearizableEverySeconds: 3600 };
 
-/** Counts the Range calls during `seconds` of sampling, in which the control plane is not read. */
+/** Counts the Range calls other than those of the lock during `seconds`, in which the control plane is not read. */
 async function countRangeCalls(
   seconds: number,
   cluster: LabCluster,
   samples: ReturnType<typeof createSampler>,
 ): Promise<number> {
   const { until } = samples;
-  // A slow linearizable read is retried, which would count as another Range call.
-  const first = await until(({ members }) => members.some(({ linearizable }) => (linearizable?.seconds ?? 1) <= 0.25));
+  const first = await until(({ members }) =>
+    members.every(({ linearizable, isReadOverdue }) => linearizable && !isReadOverdue),
+  );
   const before = await readClientTraffic(cluster);
-  const last = await until(({ mono }) => mono > first.mono + seconds * 1000);
+  const lockReads = new Set<string>();
+  const last = await until(({ mono, members }) => {
+    for (const { id, linearizable } of members)
+      if ((linearizable?.at ?? 0) > first.at) lockReads.add(`${id} ${linearizable?.at}`);
+    return mono > first.mono + seconds * 1000 && !members.some(({ isReadOverdue }) => isReadOverdue);
+  });
+  for (const { id, linearizable } of first.members) lockReads.delete(`${id} ${linearizable?.at}`);
   if (last.controlPlane?.readAt !== first.controlPlane?.readAt) return countRangeCalls(seconds, cluster, samples);
-  return (await readClientTraffic(cluster)).ranges - before.ranges;
+  return (await readClientTraffic(cluster)).ranges - before.ranges - lockReads.size;
 }
 
 test('queries an idle etcd without Kubernetes once, and finds nodes added later', async () => {
   const cluster = await startTestCluster({ names });
-  const samples = createSampler(toLabConnection(cluster), rareReads);
+  const samples = createSampler(toLabConnection(cluster));
   expect(Object.keys((await samples.next()).members[0] ?? {}).join()).not.toContain('node');
   expect(await countRangeCalls(9, cluster, samples)).toBe(0);
   await createFakeKubernetes(cluster).addNodes();
@@ -46,7 +52,7 @@ test("does not query nodes on a member's host until that member is partitioned",
   await kubernetes.addNodes();
   await waitUntilApplied(cluster);
   const local = await pickFollower(cluster);
-  const samples = createSampler(toLabConnection(cluster, { dataDir: local.dataDir }), rareReads);
+  const samples = createSampler(toLabConnection(cluster, { dataDir: local.dataDir }));
   await samples.next();
   const renewedAt = Date.now();
   await kubernetes.renewLease('cp-2', renewedAt);
@@ -87,7 +93,7 @@ test.each(['3.4', '3.5'] as const)(
     await createFakeKubernetes(cluster, '/kubernetes.io').addNodes();
     await addUser(cluster, 'monitor', 'secret');
     const connection = toLabConnection(cluster, { user: { name: 'monitor', password: 'secret' } });
-    const samples = createSampler(connection, rareReads);
+    const samples = createSampler(connection);
     expect((await samples.next()).members[0]?.nodeProblem).toBe('this user is not allowed to read nodes');
     expect(await countRangeCalls(9, cluster, samples)).toBe(0);
     const { api } = await waitForLeader(cluster);

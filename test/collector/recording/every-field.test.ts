@@ -135,6 +135,7 @@ const sample: EveryField<ClusterSample> = {
       tunnelError: error,
       linearizable: { at: 1_759_999_990_000, seconds: 0.004, error },
       isReadOverdue: true,
+      ownReads: { total: 12, slow: 1 },
       tcp: { sent: 40, retransmitted: 9 },
       announcedIndex: 12,
       leaseClock: { ms: 1_759_000_000_000, at: 1_759_999_999_000 },

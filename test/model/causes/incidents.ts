@@ -304,6 +304,11 @@ export const incidents: Readonly<Record<CauseId, readonly Incident[]>> = {
     })),
     makeIncident(30, (at) => ({ a: planLeader(at, 0, 1), b: planFollower(at, 0, 0.05), c: planFollower(at, 0, 0.05) })),
   ],
+  'not-serving': [
+    makeIncident(10, () => ({ c: { status: { appliedIndex: 1000n } } })),
+    makeIncident(40, () => ({ a: { status: { appliedIndex: 1000n } } })),
+    makeIncident(10, (at) => ({ c: { page: false, linearizable: { at: startTimeMs + at * 1000, seconds: 0.9 } } })),
+  ],
   'learner-stalled': [
     makeIncident(40, (at) => {
       const status = { raftIndex: BigInt(1000 + at * 50), appliedIndex: BigInt(1000 + at * 50) };

@@ -8,6 +8,7 @@ import { evaluateSamples, sampleEvery } from './check-findings.ts';
 /** Checks that need only Status, the member list or the history of responses. */
 const withoutMetrics: readonly CheckId[] = [
   'member-down',
+  'apply-lag',
   'address-unknown',
   'member-unstarted',
   'went-back',

@@ -1,68 +1,75 @@
 import { describe, expect, test } from 'vitest';
-import { createCommitStallDetector } from '../../../src/model/history/write-availability.ts';
+import { createCommitStallDetector } from '../../../src/model/history/commit-stall.ts';
 import { simulateView } from '../causes/views.ts';
 import { makePage, sampleCluster, startTimeMs } from '../samples.ts';
 
 describe('a commit stall on the leader', () => {
   /** For each one-second sample, the second at which the commit stall began, or undefined if there is no stall. */
-  const listStallStarts = (course: readonly (readonly [index: number, pending: number] | 'down')[]) => {
+  const listStallStarts = (
+    course: readonly (readonly [index: number, pending: number] | 'down')[],
+    vary: (second: number) => { followerIndex?: number; pageSecond?: number; unapplied?: number } = () => ({}),
+  ) => {
     const since = createCommitStallDetector();
     return course.map((one, second) => {
-      const leader =
-        one === 'down'
-          ? one
-          : {
-              page: makePage(second, { etcd_server_proposals_pending: one[1] }),
-              status: { raftIndex: BigInt(one[0]) },
-            };
-      const at = since(sampleCluster(second, { a: leader }));
+      const [index, pending] = one === 'down' ? [7, 0] : one;
+      const { followerIndex = index, pageSecond = second, unapplied = 0 } = vary(second);
+      const page = makePage(second, {
+        etcd_server_proposals_pending: pending,
+        etcd_server_proposals_committed_total: index,
+        etcd_server_proposals_applied_total: index - unapplied,
+      });
+      const leader = { page, mono: 1_000_000 + 1000 * pageSecond, status: { raftIndex: BigInt(index) } };
+      const follower = { status: { raftIndex: BigInt(followerIndex) } };
+      const at = since(sampleCluster(second, { a: one === 'down' ? one : leader, b: follower, c: follower }));
       return at === undefined ? undefined : (at - startTimeMs) / 1000;
     });
   };
   const no = undefined;
-  test('is reported when proposals wait three seconds without progress', () => {
-    expect(
-      listStallStarts([
-        [7, 0],
-        [7, 1],
-        [7, 1],
-        [7, 2],
-        [7, 2],
-        [7, 2],
-      ]),
-    ).toEqual([no, no, no, no, 1, 1]);
-    expect(
-      listStallStarts([
-        [7, 1],
-        [8, 1],
-        [9, 1],
-        [10, 1],
-        [11, 1],
-        [12, 1],
-      ]),
-    ).toEqual([no, no, no, no, no, no]);
-    expect(
-      listStallStarts([
-        [7, 1],
-        [7, 0],
-        [7, 1],
-        [7, 0],
-        [7, 1],
-        [7, 0],
-      ]),
-    ).toEqual([no, no, no, no, no, no]);
-  });
-  test('lasts until the next commit, even if clients give up or the leader is unresponsive', () => {
-    expect(listStallStarts([[7, 1], [7, 1], [7, 1], [7, 1], [7, 0], 'down', [7, 0], [8, 0]])).toEqual([
+  const waiting = (count: number, pending = 1) => Array.from({ length: count }, () => [7, pending] as const);
+
+  test('is reported when new proposals wait three seconds without progress', () => {
+    expect(listStallStarts([[7, 0], ...waiting(2), ...waiting(3, 2)])).toEqual([no, no, no, no, 1, 1]);
+    expect(listStallStarts([7, 8, 9, 10, 11, 12].map((index) => [index, index] as const))).toEqual([
       no,
       no,
       no,
-      0,
-      0,
-      0,
-      0,
+      no,
+      no,
       no,
     ]);
+    expect(listStallStarts([1, 0, 1, 0, 1, 0].map((pending) => [7, pending] as const))).toEqual([
+      no,
+      no,
+      no,
+      no,
+      no,
+      no,
+    ]);
+  });
+
+  test('lasts until the next commit, even if clients give up or the leader is unresponsive', () => {
+    const course = [[7, 0], ...waiting(4), [7, 0], 'down', [7, 0], [8, 0]] as const;
+    expect(listStallStarts(course)).toEqual([no, no, no, no, 1, 1, 1, 1, no]);
+  });
+
+  test('is not due to proposals that could have been lost in an election, until they have timed out', () => {
+    expect(listStallStarts(waiting(19)).indexOf(15)).toBe(18);
+  });
+
+  test('needs that no member commits', () => {
+    expect(listStallStarts([[7, 0], ...waiting(6)], (second) => ({ followerIndex: 7 + second }))).toEqual(
+      Array(7).fill(no),
+    );
+  });
+
+  test('needs a new page', () => {
+    expect(listStallStarts([[7, 0], ...waiting(6)], (second) => ({ pageSecond: Math.min(second, 1) }))).toEqual(
+      Array(7).fill(no),
+    );
+  });
+
+  test('is not due to proposals that only wait to be applied', () => {
+    expect(listStallStarts([[7, 0], ...waiting(6)], () => ({ unapplied: 1 }))).toEqual(Array(7).fill(no));
   });
 });
 

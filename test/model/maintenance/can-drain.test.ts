@@ -10,9 +10,8 @@ import type { ClusterView } from '../../../src/model/view/view.ts';
 import { makePeersPage, makeSlowPage, makeView, simulateView } from '../causes/views.ts';
 import { makePage, makeSample, startTimeMs, toMemberId } from '../samples.ts';
 import { toStepTexts } from '../steps.ts';
+import { getDrainAnswers } from './member-states.ts';
 
-const getDrainAnswers = (view: ClusterView) =>
-  Object.fromEntries(assessDrains(view).map(({ label, answer }) => [label, answer]));
 const formatReasons = (view: ClusterView, name: string) =>
   assessDrains(view)
     .find(({ label }) => label === name)
@@ -198,13 +197,14 @@ describe('whether a member is safe to stop', () => {
     );
     expect(getDrainAnswers(simulateReconnect(108))).toEqual({ a: 'after', b: 'yes', c: 'yes' });
   });
-  test('yes, with a note, while another serves only metrics', () => {
+  test('unknown while another serves only metrics, although the leader hears it', () => {
     const page = (at: number) => makePage(at, { etcd_server_proposals_committed_total: 1000 + at });
     const view = simulateView(4, (at) => ({
       a: { page: makePage(at, { [`etcd_network_peer_received_bytes_total{From="${toMemberId('c')}"}`]: 500 * at }) },
       c: { status: false, page: page(at) },
     }));
-    expect(formatReasons(view, 'b')).toContain('only the metrics of c are reachable, not the API');
+    expect(getDrainAnswers(view).b).toBe('unknown');
+    expect(formatReasons(view, 'b')).toBe('no read through c is possible: only its metrics are reachable');
   });
 });
 

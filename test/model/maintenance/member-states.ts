@@ -69,3 +69,6 @@ export const buildView = (cluster: Cluster, options?: Partial<MonitorOptions>): 
 /** The names of the members that are safe to take down, now or after moving the leader. */
 export const listDrainable = (view: ClusterView): string[] =>
   assessDrains(view).flatMap(({ answer, label }) => (answer === 'yes' || answer === 'after' ? label : []));
+
+export const getDrainAnswers = (view: ClusterView) =>
+  Object.fromEntries(assessDrains(view).map(({ label, answer }) => [label, answer]));

@@ -117,8 +117,8 @@ test("line 2 gives the gate's answer if only the drained member is slow", () => 
 });
 
 test.each([
-  ['a slow read through one voter blocks', 0.002, ['b is SLOW (read latency 2.5 s)']],
-  ['a slow read through every voter blocks', 2.5, ['a serves reads slowly']],
+  ['a slow read through one voter blocks', 0.002, ['b does not serve reads in time']],
+  ['a slow read through every voter blocks', 2.5, ['reads through a and b do not complete in time']],
 ])('without metrics, %s the drain', (_, otherSeconds, blockers) => {
   const plan: Plan = (second) => {
     const readIn = (seconds: number): MemberPlan => ({
@@ -128,7 +128,7 @@ test.each([
     });
     return { a: readIn(otherSeconds), b: readIn(2.5), c: readIn(otherSeconds) };
   };
-  expect(askAboutC(watch(0, 70, plan).at(-1))?.blockers.map(({ brief }) => brief)).toEqual(blockers);
+  expect(askAboutC(watch(0, 70, plan).at(-1))?.blockers.map(({ brief, reason }) => brief ?? reason)).toEqual(blockers);
 });
 
 test('lines 1 and 2 name the same member if several are slow', () => {

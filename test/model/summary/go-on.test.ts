@@ -31,7 +31,7 @@ const leaderless = { status: { leaderId: undefined, errors: ['etcdserver: no lea
 
 test.each<[string, Record<string, MemberPlan>, string, string]>([
   ['all is well', {}, 'MAINTENANCE', 'GO'],
-  ['a member only lags', { b: { status: { appliedIndex: 200n } } }, 'DEGRADED', 'WAIT'],
+  ['a member applies no entries', { b: { status: { appliedIndex: 200n } } }, 'UNHEALTHY', 'WAIT'],
   ['the database is full', { a: { status: { errors: makeAlarmErrors('a', 'NOSPACE') } } }, 'NO WRITES', 'STOP'],
   ['no leader', { a: leaderless, b: leaderless, c: leaderless }, 'NO WRITES', 'STOP'],
   ['one more failure would lose quorum', { b: leaderless }, 'AT RISK', 'STOP'],

@@ -27,7 +27,7 @@ test('a metrics page alone shows that a leader exists, but not which one or the 
     return createMonitor({ windowSeconds: 60 }).push({ ...sample, clusterId: undefined, members });
   };
   expect(formatStatusLine(makeLeaderView(1))).toBe('etcd 1/? OK L=?');
-  expect(makeLeaderView(1).members[0]).toMatchObject({ health: 'ok', problem: 'only its metrics are queried' });
+  expect(makeLeaderView(1).members[0]).toMatchObject({ health: 'NOAPI', problem: 'only its metrics are queried' });
   expect(formatStatusLine(makeLeaderView(0))).toContain(' no-leader');
 });
 

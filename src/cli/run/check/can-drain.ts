@@ -68,9 +68,9 @@ export function createDrainCheck(name: string, { wait, writeTest, output }: Drai
     // The leader gets no yes until it has been moved, so repeating the probe would only add writes.
     if (lastResult !== undefined && !isAll && assess(view).every(({ leader }) => leader))
       return applyProbe(view, lastResult);
-    // Earlier failures stay visible, as the reason for an unknown.
+    // Earlier failures stay visible, as the reason for the answer.
     const unproven = applyProbe(view, new Map([...(lastResult ?? [])].filter(([, result]) => result !== 'stored')));
-    const needsOnlyProbe = assess(unproven).some(
+    const needsOnlyProbe = assess(applyProbe(view, new Map())).some(
       ({ blockers }) => blockers.length === 1 && blockers[0]?.id === 'write-evidence',
     );
     if (probe === undefined && needsOnlyProbe) {

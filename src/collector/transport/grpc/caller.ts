@@ -27,8 +27,14 @@ export type SendCall = <T>(
   call: GrpcCall<T>,
   deadlineMs: number,
   signal?: AbortSignal,
-  check?: ServerCheck,
+  options?: SendOptions,
 ) => Promise<Timed<T>>;
+
+type SendOptions = {
+  readonly check?: ServerCheck | undefined;
+  /** The call can block on a member that responds, so its timeout must not fail the connection's other calls. */
+  readonly keepsConnection?: boolean | undefined;
+};
 
 /** Restricts a call to one server. Each new connection is identified before it is used. */
 type ServerCheck = {
@@ -106,7 +112,7 @@ export function createCaller(endpoint: string, context: ClientContext): Caller {
     call: GrpcCall<T>,
     { deadline, suspend }: Pick<ReturnType<typeof startDeadline>, 'deadline' | 'suspend'>,
     getToken: (connection: Http2Connection) => Promise<string | undefined>,
-    check?: ServerCheck,
+    { check, keepsConnection }: SendOptions = {},
   ): Promise<Timed<T>> => {
     deadline.throwIfAborted();
     try {
@@ -124,6 +130,7 @@ export function createCaller(endpoint: string, context: ClientContext): Caller {
         link.drop();
         throw deadline.reason;
       }
+      if (keepsConnection && !link.isDialing()) throw deadline.reason;
       const timeout = link.isDialing()
         ? new EtcdError('timeout', deadline.reason.message, { code: 'connect-timeout' })
         : deadline.reason;
@@ -168,7 +175,7 @@ export function createCaller(endpoint: string, context: ClientContext): Caller {
       }
     };
 
-  const send: SendCall = async (call, deadlineMs, signal, check) => {
+  const send: SendCall = async (call, deadlineMs, signal, options) => {
     const timer = startTimer(deadlineMs, signal ?? context.signal);
     let token: string | undefined;
     let loginError: EtcdError | undefined;
@@ -184,7 +191,7 @@ export function createCaller(endpoint: string, context: ClientContext): Caller {
       return token;
     };
     try {
-      return await trackAttempt(false, call, timer, getToken, check);
+      return await trackAttempt(false, call, timer, getToken, options);
     } catch (error) {
       if (loginError !== undefined && isDenied(error)) throw loginError;
       if (!needsNewToken(error)) throw error;
@@ -198,7 +205,7 @@ export function createCaller(endpoint: string, context: ClientContext): Caller {
         if (renewed === token) throw error;
         return renewed;
       };
-      return await trackAttempt(true, call, timer, getNewToken, check);
+      return await trackAttempt(true, call, timer, getNewToken, options);
     } finally {
       timer.done();
     }

@@ -42,6 +42,7 @@ export type EtcdClient = ReturnType<typeof createEtcdClient>;
 export function createEtcdClient(endpoint: string, context: MemberContext) {
   const caller = createMemberCaller(endpoint, context);
   const { link, send, sendToMember, close } = caller;
+  let readCount = 0;
   return {
     endpoint,
     /** Hedged, because Status decides whether a member is up and must not depend on one connection. */
@@ -95,15 +96,19 @@ export function createEtcdClient(endpoint: string, context: MemberContext) {
     values: async ({ limit, want = 'values', serializable = true, ...range }: ValuesRequest, deadlineMs: number) => {
       const request = { ...range, want, limit: BigInt(limit), serializable };
       const { header, count, kvs, more } = (await send(rpcs.get(request), deadlineMs)).message;
+      readCount += 1;
       return { from: toResponder(header), revision: header?.revision ?? 0n, count: Number(count), kvs, more };
     },
     /** A timed linearizable read of one key, which also shows whether consistent reads work. */
     getLinearizable: async (key: Uint8Array, deadlineMs: number, signal?: AbortSignal) => {
       const request = { key, limit: 1n, serializable: false, want: 'values' } as const;
-      const { message, seconds } = await sendToMember(rpcs.get(request), deadlineMs, signal);
+      const { message, seconds } = await sendToMember(rpcs.get(request), deadlineMs, signal, { keepsConnection: true });
+      readCount += 1;
       const found: KeyWithValue | undefined = message.kvs[0];
-      return { seconds, found };
+      return { seconds, found, revision: message.header?.revision ?? 0n };
     },
+    /** How many calls of `values` and `getLinearizable` have succeeded. A poll reads only with those. */
+    countReads: () => readCount,
     /** Streams the writes to a range for `durationMs`. Keep that short, because the member sends every value. */
     watch: async (
       range: KeyRange,

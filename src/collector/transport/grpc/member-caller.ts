@@ -53,7 +53,7 @@ export function createMemberCaller(endpoint: string, context: MemberContext): Me
   /** Sends each call to the first address whose server passes the check. */
   const createSender =
     (findMismatch: (member: TargetMember, from: Responder) => string | undefined): SendCall =>
-    async (call, deadlineMs, signal) => {
+    async (call, deadlineMs, signal, sendOptions) => {
       const member = getTarget();
       const check = { timeoutMs: member.timeoutMs, findMismatch: (from: Responder) => findMismatch(member, from) };
       const problems: string[] = [];
@@ -65,7 +65,7 @@ export function createMemberCaller(endpoint: string, context: MemberContext): Me
           return call(connection, options);
         };
         try {
-          return await getCaller(address).send(trackedCall, deadlineMs, signal, check);
+          return await getCaller(address).send(trackedCall, deadlineMs, signal, { ...sendOptions, check });
         } catch (error) {
           // A member that fails at its own address is down, so no other address is tried.
           const isMisrouted = error instanceof WrongServerError || problems.length > 0;

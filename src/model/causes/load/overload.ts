@@ -3,6 +3,7 @@ import { listChecksTagged } from '../../checks/checks.ts';
 import { describeCalls, explainCpuUsage } from '../../checks/load/unusual-cpu.ts';
 import { getWorstSeverity } from '../../core/severity.ts';
 import { onHost } from '../../core/step.ts';
+import { hasStoppedApplying } from '../../history/apply-lag.ts';
 import { getPageSpan, sumIncrease } from '../../history/page-span.ts';
 import { isExpectedLatency } from '../../metrics/latency/judgment.ts';
 import type { Finding } from '../../view/finding.ts';
@@ -49,7 +50,9 @@ export const overload: CauseDefinition = {
       const isBusy =
         sent >= largeReadBytesPerSecond ||
         (cpuCores.value ?? 0) >= busyCores ||
-        getFindings(context, ['proposals-pending', 'apply-backlog'], member.id).length > 0;
+        // A member that applies nothing has a backlog too.
+        (getFindings(context, ['proposals-pending', 'apply-backlog'], member.id).length > 0 &&
+          !hasStoppedApplying(context.moment, member.id));
       if (!isBusy) return [];
       const isUsual = isExpectedLatency(member.latency?.judgments.slowApplyPerSecond);
       const isSlow =

@@ -210,12 +210,12 @@ function measureRejections(
   return { calls, isUncertain, count, seconds, methods, members: rejecting, ...errors };
 }
 
-/** At startup, etcdoc reads the lock and tries each prefix of the Kubernetes nodes. */
+/** At startup, etcdoc tries each prefix of the Kubernetes nodes. It also reads the lock through each member. */
 const maxOwnReads = 10;
 
 /** Whether these few rejected reads can all be etcdoc's own, made as a user without permissions. */
 const isOwnProbing = ({ family, where }: RejectionCounter, spans: Spans, count: number): boolean =>
-  count <= maxOwnReads && sumSpans(spans, family, { ...where, grpc_method: 'Range' }) >= count;
+  count <= maxOwnReads + spans.length && sumSpans(spans, family, { ...where, grpc_method: 'Range' }) >= count;
 
 function countRejections({ family, where, countHarmless }: RejectionCounter, spans: Spans): number {
   const callCount = sumSpans(spans, family, where);

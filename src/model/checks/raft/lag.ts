@@ -2,7 +2,7 @@ import { formatCount } from '../../../util/format.ts';
 import { formatObservedDuration } from '../../history/streak.ts';
 import { isLearner, seesLeader } from '../../sample/access.ts';
 import type { Facts } from '../../view/facts.ts';
-import { hasIssue } from '../../view/member-state.ts';
+import { hasIssue, isUnavailable } from '../../view/member-state.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type Check, lacksReading, listMissingReadings, sharedRemedies, toBreach } from '../check.ts';
 import { describeIncomingSnapshot } from '../storage/in-flight.ts';
@@ -117,6 +117,37 @@ export const noNewEntryCheck: Check = {
   formatCleared: (_, after) => `is storing entries again ${after}`,
 };
 
+export const applyLagCheck: Check = {
+  id: 'apply-lag',
+  title: 'apply lag',
+  alertText: 'the member applies entries late or not at all, so its clients wait',
+  alertRemedy: "Check the member's log, disk and CPU.",
+  runbook: 'member-lagging',
+  tags: ['lag', 'load'],
+  diagnostic: 'logs',
+  chart: 'backlog',
+  inputs: 'applyLagSeconds',
+  metric: 'applyLagSeconds',
+  forSeconds: 5,
+  clearSeconds: 10,
+  evaluateMember: (member, { getLevels, moment }) => {
+    const breach = toBreach(member.readings.applyLagSeconds, getLevels('applyLagSeconds'));
+    // A learner has no clients. A member that is hung or stores no entries has a finding that says more.
+    if (breach === undefined || isLearner(member.sample) || isUnavailable(member) || hasIssue(member, 'stalled'))
+      return undefined;
+    return {
+      ...breach,
+      severity: describeIncomingSnapshot(member) ? 'warning' : breach.severity,
+      unit: 'seconds',
+      text: `is ${formatObservedDuration(moment, breach.value)} behind in applying entries`,
+      remedy: "Check this member's log, disk and CPU. Do not take another voter down: this one serves no requests.",
+      source: 'a member responds to a write or a linearizable read only after it has applied all earlier entries',
+    };
+  },
+  isInconclusive: lacksReading('applyLagSeconds'),
+  formatCleared: (_, after) => `has applied all entries ${after}`,
+};
+
 export const nothingCommittedCheck: Check = {
   id: 'nothing-committed',
   title: 'commits stalled',
@@ -125,7 +156,7 @@ export const nothingCommittedCheck: Check = {
   runbook: 'member-lagging',
   diagnostic: 'health',
   states: ['no-commits'],
-  inputs: 'etcd_server_proposals_pending and the committed index of the leader, over three seconds',
+  inputs: "the leader's etcd_server_proposals_pending and the commit index of all members, over three seconds",
   evaluate: ({ commitsStalledSince, at, leader }, { moment }) => {
     if (commitsStalledSince === undefined) return [];
     const seconds = (at - commitsStalledSince) / 1000;

@@ -1,7 +1,12 @@
 import { formatSeconds } from '../../../util/format.ts';
-import { isLearner } from '../../sample/access.ts';
+import { confirmReadDelay, measureReadDelay } from '../../history/read-delay.ts';
+import { findBreachedLevel } from '../../metrics/thresholds.ts';
+import type { Facts } from '../../view/facts.ts';
+import { listSharedWaits } from '../../view/member-reads.ts';
+import { isUnavailable } from '../../view/member-state.ts';
+import { findLeader } from '../../view/members.ts';
 import type { MemberView } from '../../view/view.ts';
-import { type Check, type CheckContext, type CheckFinding, listMissingReadings, toBreach } from '../check.ts';
+import { type Check, type CheckContext, type CheckFinding, listMissingReadings } from '../check.ts';
 
 export const linearizableReadCheck: Check = {
   id: 'linearizable-read',
@@ -11,45 +16,72 @@ export const linearizableReadCheck: Check = {
   runbook: 'slow-requests',
   tags: ['heartbeat', 'election', 'slow-leader'],
   diagnostic: 'health',
-  // A read that failed has no duration.
-  clientImpact: ({ value }) => (value === undefined ? 'failure' : 'delay'),
-  effect: 'Linearizable reads through it fail or are slow.',
+  // A read that failed has no duration. Clients cannot avoid a delay that all members have.
+  clientImpact: ({ value, subject }) => (value === undefined || subject === 'cluster' ? 'failure' : 'delay'),
+  effect: 'Linearizable reads fail or are slow.',
   chart: 'answer-time',
   inputs: 'linearizableReadSeconds',
   metric: 'linearizableReadSeconds',
   clearSeconds: 10,
-  evaluateMember: (member, context) => reportFailedRead(member) ?? reportSlowRead(member, context),
+  evaluateMember: (member, context) => {
+    const finding = member.reads === 'untested' ? undefined : reportReads(member, context);
+    return finding && listSharedWaits(context.moment).length === 0 ? finding : undefined;
+  },
+  evaluate: reportSharedWait,
   unmeasured: (facts) =>
     listMissingReadings(facts, 'linearizableReadSeconds').filter(
-      ({ subject }) => !facts.members.some((member) => member.id === subject && reportFailedRead(member)),
+      ({ subject }) => !facts.members.some((member) => member.id === subject && member.reads === 'blocked'),
     ),
   // A member that is down has not shown that its reads are fast again.
   isInconclusive: (_, member) => member !== undefined && (member.access === 'down' || !member.sample.linearizable),
 };
 
-/** Ignores learners (they reject such reads), auth errors (the member did respond) and members that are down. */
-function reportFailedRead(member: MemberView): CheckFinding | undefined {
-  const error = member.sample.linearizable?.error;
-  if (!error || error.kind === 'auth' || member.access === 'down' || isLearner(member.sample)) return undefined;
+const source = 'a linearizable read, as clients send it';
+
+function reportReads({ id, sample }: MemberView, { moment, getLevels }: CheckContext): CheckFinding | undefined {
+  const levels = getLevels('linearizableReadSeconds') ?? {};
+  const seconds = measureReadDelay(moment, id) ?? 0;
+  const confirmed = confirmReadDelay(moment, id);
+  if (!Number.isFinite(confirmed))
+    return {
+      severity: 'critical',
+      text: `linearizable read failed: ${sample.linearizable?.error?.text}`,
+      shorter: ['linearizable read failed', 'read failed'],
+      remedy: 'Check the log of this member and its connection to the leader: its clients wait or fail.',
+      source,
+    };
+  const breach = findBreachedLevel(confirmed, levels);
+  if (breach === undefined) return undefined;
+  const value = Number.isFinite(seconds) ? Math.max(seconds, confirmed) : confirmed;
+  const isWaiting = sample.isReadOverdue && value !== sample.linearizable?.seconds;
+  const brief = `read ${isWaiting ? 'has waited over' : 'took'} ${formatSeconds(value)}`;
   return {
-    severity: 'critical',
-    text: `linearizable read failed: ${error.text}`,
-    shorter: ['linearizable read failed', 'read failed'],
-    remedy: 'Check quorum and the leader: this member cannot confirm reads, so its clients wait or fail.',
-    source: 'a linearizable read, as clients send it',
+    ...breach,
+    value,
+    unit: 'seconds',
+    text: `linearizable ${brief}${isWaiting ? '' : ` > ${formatSeconds(breach.threshold)}`}`,
+    shorter: [brief],
+    remedy: "Check the leader's disk and load, and this member's connection to it.",
+    source,
   };
 }
 
-function reportSlowRead(member: MemberView, { getLevels }: CheckContext): CheckFinding | undefined {
-  const breach = toBreach(member.readings.linearizableReadSeconds, getLevels('linearizableReadSeconds'));
-  return (
-    breach && {
-      ...breach,
-      unit: 'seconds',
-      text: `linearizable read took ${formatSeconds(breach.value)} > ${formatSeconds(breach.threshold ?? 0)}`,
-      shorter: [`read took ${formatSeconds(breach.value)}`],
-      remedy: "Check the leader's disk and load, and this member's connection to it.",
-      source: 'a linearizable read, as clients send it',
-    }
-  );
+/** Reads also wait while there is no working leader, which has findings of its own. */
+function reportSharedWait(facts: Facts, context: CheckContext): CheckFinding | [] {
+  const { members, quorum, commitsStalledSince } = facts;
+  const { moment } = context;
+  const leader = findLeader(members);
+  const isLeaderMissing = leader === undefined || (isUnavailable(leader) && leader.state.kind !== 'unknown');
+  if (isLeaderMissing || quorum.state === 'lost' || commitsStalledSince !== undefined) return [];
+  const waiting = listSharedWaits(moment);
+  const readers = members.filter(({ sample }) => waiting.includes(sample));
+  const [fastest] = readers.toSorted((a, b) => confirmReadDelay(moment, a.id) - confirmReadDelay(moment, b.id));
+  const finding = fastest && reportReads(fastest, context);
+  if (finding === undefined) return [];
+  const brief = `no ${readers.includes(leader) ? 'member' : 'follower'} serves reads in time`;
+  return {
+    ...finding,
+    ...(readers.length > 1 && { text: `${brief} (${finding.shorter?.[0]})`, shorter: [brief] }),
+    remedy: `Check the log, disk and peer network of the leader ${leader.label}: every read waits for it.`,
+  };
 }

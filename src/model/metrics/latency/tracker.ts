@@ -30,6 +30,7 @@ const symptomMetrics = judgedMetrics.filter((metric) => !diskMetrics.includes(me
 type TrackedMember = {
   readonly series: Map<MetricId, LatencySeries>;
   page?: MetricsSample | undefined;
+  ownReads?: MemberSample['ownReads'];
   /** When the member last saw an election or a failed proposal. */
   harmMono?: number | undefined;
   latency: MemberLatency;
@@ -70,12 +71,14 @@ function addPage(tracked: TrackedMember, member: MemberSample, moment: Moment): 
   const last = tracked.page;
   const page = member.metrics;
   if (page === undefined || (last !== undefined && page.mono <= last.mono)) return false;
+  const ownReads = [tracked.ownReads, member.ownReads] as const;
   tracked.page = page;
+  tracked.ownReads = member.ownReads;
   if (followsStarvation(moment, member.id)) return false;
   const age = getProcessAge(page, moment.at);
   const restarted = moment.memberChanges(member.id, 'reset').at(-1)?.sampleNumber === moment.sampleNumber;
   const span = last && {
-    pairs: [{ from: last.set, to: page.set, restarted }],
+    pairs: [{ from: last.set, to: page.set, restarted, ownReads }],
     seconds: Math.min((page.mono - last.mono) / 1000, restarted ? Math.max(1, age) : Number.POSITIVE_INFINITY),
   };
   const sinceStart = {

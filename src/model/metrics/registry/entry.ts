@@ -75,7 +75,7 @@ export type CheckTraits = ProblemTraits & {
   /** Set if a finding is evidence that clients are affected. It decides the color of the cluster's state. */
   readonly clientImpact?:
     | ClientImpact
-    | ((finding: { readonly value?: number | undefined }) => ClientImpact | undefined)
+    | ((finding: { readonly value?: number | undefined; readonly subject: string }) => ClientImpact | undefined)
     | undefined;
   /**
    * Up to this severity, the finding is a condition that lasts for days. It never displaces a maintenance, or an

@@ -1,3 +1,4 @@
+import { timings } from '../../core/timings.ts';
 import { difference, firstKnown, gauge, increase, indexRate, lagBehind, minutes, rate, status } from '../query.ts';
 import type { MetricEntry } from './entry.ts';
 
@@ -14,8 +15,8 @@ export const raftMetrics = {
   standstillSeconds: {
     title: 'replication stall',
     unit: 'seconds',
-    query: { kind: 'stall' },
-    levels: { critical: 3 },
+    query: { kind: 'stall', of: 'stored' },
+    levels: { critical: timings.stallSeconds },
     checkedBy: 'no-new-entry',
     help: 'Time for which this member has stored no new entry although others had more.',
   },
@@ -40,6 +41,14 @@ export const raftMetrics = {
       source: 'etcd rejects writes above 5000 (maxGapBetweenApplyAndCommitIndex)',
     },
     help: 'Entries committed but not yet applied by this member.',
+  },
+  applyLagSeconds: {
+    title: 'apply lag',
+    unit: 'seconds',
+    query: { kind: 'stall', of: 'applied' },
+    levels: { critical: timings.stallSeconds },
+    checkedBy: 'apply-lag',
+    help: 'Age of the oldest committed entry that this member has not applied. Requests through it wait at least this long.',
   },
   revisionLag: {
     title: 'revision lag',

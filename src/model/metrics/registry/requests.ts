@@ -86,7 +86,7 @@ export const requestMetrics = {
     title: 'ranges',
     unit: 'perSecond',
     query: rate('etcd_mvcc_range_total', undefined, shortWindow),
-    help: 'Range reads executed.',
+    help: 'Range reads executed, without those of this etcdoc.',
   },
   writesPerSecond: {
     title: 'writes',
@@ -129,11 +129,12 @@ export const requestMetrics = {
       alertText: 'watchers are falling behind',
       runbook: 'slow-requests',
       diagnostic: 'clients',
-      remedy: "Look for clients that watch old revisions or read slowly, and check this member's CPU and network.",
+      remedy:
+        "Look for clients that watch old revisions or have stopped reading, and check this member's CPU and network.",
       source: 'etcd tracks lagging watchers as unsynced',
       forSeconds: 60,
     },
-    help: 'Watchers that have not caught up.',
+    help: 'Watchers that have not caught up. Any number is a warning once it has lasted for a minute.',
   },
   clientSentBytesPerSecond: {
     title: 'client traffic sent',
@@ -170,6 +171,6 @@ export const probeMetrics = {
     query: { kind: 'linearizable' },
     levels: { warning: 0.5, critical: 2 },
     checkedBy: 'linearizable-read',
-    help: 'Latency of a linearizable read. It is probed less often than the other metrics.',
+    help: 'Latency of the linearizable read that each poll sends through the member, or its age while it waits.',
   },
 } as const satisfies Record<string, MetricEntry>;

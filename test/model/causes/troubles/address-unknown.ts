@@ -1,12 +1,16 @@
 import type { ClusterSample } from '../../../../src/model/sample/sample.ts';
-import type { MemberPlan } from '../../samples.ts';
+import { type MemberPlan, startTimeMs } from '../../samples.ts';
 import { makePeersPage, simulateSamples } from '../views.ts';
 
 /** Simulates a cluster in which only `a` is reachable, although it is connected to both peers. */
 export function simulateOneReachable(plan: MemberPlan = {}): ClusterSample[] {
   const unknown: MemberPlan = { ...plan, status: false, page: false, error: 'address' };
   return simulateSamples(20, (at) => ({
-    a: { ...plan, page: makePeersPage(at, { b: 1, c: 1 }) },
+    a: {
+      ...plan,
+      linearizable: { at: startTimeMs + at * 1000, seconds: 0.002 },
+      page: makePeersPage(at, { b: 1, c: 1 }),
+    },
     b: unknown,
     c: unknown,
   }));
