@@ -41,7 +41,7 @@ describe('a silent member on a host that is up', () => {
 
   test('is possibly defragmenting, and gets time for that', () => {
     const advice = describeAdvice(40, 'answers');
-    expect(advice).toMatch(/possibly defragmenting.*on c: etcdoc check.*takes about 15s/);
+    expect(advice).toMatch(/although its host is up.*on c: etcdoc check.*If it is defragmenting.*takes about 15s/);
     expect(advice).not.toMatch(/--without|rescue member|Restart/);
   });
 

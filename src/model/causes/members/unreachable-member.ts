@@ -135,12 +135,13 @@ const wordings: Readonly<Record<ConclusionId, (given: Case) => Wording>> = {
   },
   unresponsive: describeUnresponsive,
   'maybe-defragmenting': ({ context, member, witnesses }) => ({
-    state: 'is not responding, although its host is up: it is possibly defragmenting',
+    state: 'is not responding, although its host is up',
     isGuess: true,
-    proof: 'a defragmentation blocks requests, and RKE2 and K3s run one at every start. A hung disk looks the same',
+    proof:
+      'it is possibly defragmenting, as RKE2 and K3s do at every start. A hung disk or a snapshot that it installs looks the same',
     steps: [
       witnesses.isLocal ? context.commands.logs(member) : checkOnHost(member),
-      `Wait: a defragmentation takes ${describeDefragDuration(context.view)}`,
+      `If it is defragmenting, wait: that takes ${describeDefragDuration(context.view)}`,
       inspectDisk(member),
     ],
   }),

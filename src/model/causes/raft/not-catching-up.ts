@@ -59,14 +59,13 @@ function explainDelay(context: CauseContext, member: MemberView, leader: MemberV
   const brief = `${isLearner(member.sample) ? 'Learner ' : ''}${member.label} is not catching up`;
   return {
     confidence: 'medium',
-    headline: `${brief}: large packets are possibly dropped (MTU).`,
-    brief,
+    headline: `${brief}.`,
     evidence: [
       'it is connected to its peers, but has not applied the raft log',
-      'no snapshot is being sent; a slow disk or a long WAL would look the same',
+      'no snapshot is being sent; the reason can be a long WAL, a slow disk, a snapshot that it is still installing, or a network that drops large packets',
     ],
     against: 'not frozen: it responds to its peers',
-    steps: [...listMtuSteps(leader, member), logs],
+    steps: [logs, ...listMtuSteps(leader, member)],
   };
 }
 

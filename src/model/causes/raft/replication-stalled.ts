@@ -75,7 +75,7 @@ function explainStalledMember(context: CauseContext, member: MemberView): Possib
 const reasonTexts = {
   lost: 'packets from the leader are lost',
   mtu: 'large packets are dropped (MTU)',
-  disk: 'fdatasync hangs on its disk',
+  disk: 'fdatasync probably hangs on its disk',
 } as const;
 
 type ClusterStall = {
@@ -202,10 +202,14 @@ function diagnoseStall(context: CauseContext, member: MemberView, stallSeconds: 
       evidence: [traffic],
       steps: [...listLinkSteps(leader, member), ...steps.lost, ...steps.disk],
     };
-  if (fsyncs === 0) {
-    const text = 'fdatasync hangs on its disk';
-    return { kind: 'disk', text, evidence: [`${traffic}; no fsync has completed`], steps: steps.disk };
-  }
+  // A raft loop that is blocked for another reason looks the same.
+  if (fsyncs === 0)
+    return {
+      kind: 'disk',
+      text: reasonTexts.disk,
+      evidence: [`${traffic}; no fsync has completed`],
+      steps: steps.disk,
+    };
   return { kind: undefined, evidence: [traffic], steps: [...steps.disk, ...steps.lost] };
 }
 

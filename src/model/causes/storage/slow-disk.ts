@@ -73,7 +73,7 @@ function explainSlowDisk(context: CauseContext, member: MemberView, measured: re
     others && 'the load (the other members keep up)',
   ].filter((text) => text !== undefined);
   const isLeader = member.role === 'leader';
-  const successor = isLeader ? pickHealthySuccessor(context.view) : undefined;
+  const successor = isLeader && !hasNormalFsync(member) ? pickHealthySuccessor(context.view) : undefined;
   const confidence = rateConfidence(member, slowFsync, slowCommit);
   const hog = describeDiskHog(context, [member]);
   return {
@@ -175,7 +175,7 @@ function explainAllDisks(context: CauseContext, slow: readonly MemberView[]): Po
             ? 'The members commit slowly, although fsync is normal.'
             : `${prefix} slow.`,
           cpuSymptom: slow.every(hasNormalFsync) && 'slow commits',
-          effect: 'Reads and writes work, but every write is slow.',
+          effect: `Reads and writes work, but ${slow.every(hasNormalFsync) ? 'can be' : 'every write is'} slow.`,
           holdsVoters: true,
         }),
     support,
@@ -226,9 +226,11 @@ function describeLatency(member: MemberView, others = Number.POSITIVE_INFINITY):
   return `${isFsync ? 'fsync' : 'commit'} p99 ${formatSeconds(reading.value)}${usual ? `, ${usual}` : ''}${peers}`;
 }
 
+/** A write waits for the WAL of a quorum, but only for the backend of the member that serves it. */
 function describeEffect({ view: { quorum, members } }: CauseContext, member: MemberView): string {
-  if (member.role === 'leader') return 'It is the leader, so every write waits for this disk.';
   if (member.role === 'learner') return 'Reads and writes work, because a learner does not vote.';
+  if (!isOverThreshold(member, 'walFsyncP99')) return `Reads and writes work, but can be slow through ${member.label}.`;
+  if (member.role === 'leader') return 'It is the leader, so every write waits for this disk.';
   const fast = listOtherAvailableVoters(members, member).filter(
     (voter) => !isOverThreshold(voter, 'walFsyncP99'),
   ).length;
