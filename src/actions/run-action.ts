@@ -3,11 +3,16 @@ import type { Connection } from '../collector/transport/connection.ts';
 import { isDenied } from '../collector/transport/grpc/rpc-errors.ts';
 import { createMemberClients } from '../collector/transport/member-clients.ts';
 import { type LocalConnection, resolveLocalDirectories } from '../collector/wal/local-connection.ts';
-import { type ActionEvent, concludeAction, findLostEffects, type StepOutcome } from '../model/actions/outcome.ts';
+import {
+  type ActionEvent,
+  concludeAction,
+  findLostEffects,
+  listFailedVoters,
+  type StepOutcome,
+} from '../model/actions/outcome.ts';
 import { type ActionPlan, isPlan, type NoPlan, type PlanStep } from '../model/actions/plan.ts';
 import type { LocalDiskSpace } from '../model/actions/space.ts';
 import {
-  canLoseEffect,
   changesCluster,
   checkStep,
   getStepName,
@@ -120,6 +125,7 @@ export const runPlan = (
     const startedMono = performance.now();
     const shared = { ...clients, lock, connection, options, cancelled, deadlineMs, startedMono, outcomes, refresh };
     let remaining = plan.steps;
+    let viewBefore: ClusterView | undefined;
 
     /** Guards and runs the first of these steps, in the order that suits the cluster now. */
     async function* runFirstStep(
@@ -134,6 +140,7 @@ export const runPlan = (
         ({ verdict }) => verdict.kind === 'passed' || verdict.kind === 'skip' || guard.kind !== 'passed',
       );
       if (cancelled.aborted) return undefined;
+      if (changesCluster(next.step)) viewBefore ??= view;
       const outcome = yield* runStep(next.step, pickVerdict(guard, next.verdict), { ...shared, view });
       outcomes.push(outcome);
       yield { kind: 'step', outcome };
@@ -158,8 +165,8 @@ export const runPlan = (
       while (remaining[0] !== undefined && !cancelled.aborted) if (!(yield* advance(remaining[0]))) break;
       const undo = cancelled.aborted ? undefined : findUndoStep(plan, outcomes, getView);
       if (undo !== undefined) yield* runFirstStep(undo, [undo]);
-      const finalView = await sampleFinalView(plan, watch, outcomes);
-      const result = concludeAction(plan, { outcomes, remaining, cancelled: cancelled.aborted, view: finalView });
+      const run = { outcomes, remaining, cancelled: cancelled.aborted, viewBefore };
+      const result = concludeAction(plan, { ...run, view: await sampleFinalView(watch, run) });
       yield { kind: 'result', result };
     } catch (error) {
       if (!(error instanceof LockDeniedError)) throw error;
@@ -198,15 +205,16 @@ function findUndoStep(plan: ActionPlan, outcomes: readonly StepOutcome[], getVie
   return hasFailed && change !== undefined ? plan.undo?.(change.step, getView()) : undefined;
 }
 
-/** Samples the cluster after a run. Retries briefly if the effect of a step appears to be lost. */
+/** Samples the cluster after a run. Retries briefly if it looks worse than expected, as during an election. */
 async function sampleFinalView(
-  plan: ActionPlan,
   watch: Pick<MemberWatch, 'sampleNow'>,
-  outcomes: readonly StepOutcome[],
-): Promise<ClusterView | undefined> {
-  if (!plan.steps.some(canLoseEffect)) return undefined;
-  const countLost = (view: ClusterView) => findLostEffects(outcomes, view).size;
-  return (await sampleUntil(watch, countLost, (count) => count === 0)).view;
+  { outcomes, viewBefore }: { readonly outcomes: readonly StepOutcome[]; readonly viewBefore: ClusterView | undefined },
+): Promise<ClusterView> {
+  const isAsExpected = (view: ClusterView) =>
+    findLostEffects(outcomes, view).size === 0 &&
+    listFailedVoters(viewBefore, view).length === 0 &&
+    (viewBefore === undefined || !hasSuspectedStall(view));
+  return (await sampleUntil(watch, isAsExpected, Boolean)).view;
 }
 
 async function* pauseBetweenSteps({

@@ -106,6 +106,7 @@ export function formatActionJson(report: ActionReport): PrintableText {
       bytesAfter: bytes?.after ?? null,
     })),
     notDone: (result?.remaining ?? []).map(toStepJson),
+    ...(result?.state !== undefined && { state: result.state }),
     ...(note !== undefined && { note }),
     ...(members && { members: toMemberStatesJson(members) }),
   };

@@ -5,7 +5,7 @@ import type { MakePlan } from '../../src/actions/run-action.ts';
 import { EtcdError } from '../../src/collector/transport/etcd-error.ts';
 import { planDefragmentation } from '../../src/model/actions/defrag.ts';
 import { planDisarm } from '../../src/model/actions/disarm.ts';
-import { planCompaction, planMoveLeader } from '../../src/model/actions/single-step.ts';
+import { planCompaction, planMoveLeader, planSnapshot } from '../../src/model/actions/single-step.ts';
 import { guardedFs } from '../../src/system/guarded-fs/guarded-fs.ts';
 import { makeAlarmErrors } from '../model/maintenance/member-states.ts';
 import { defragAll, failWithTimeout, planFor, prepare, runAction, startFakeCluster } from './fake-cluster.ts';
@@ -299,5 +299,66 @@ describe('disarming', () => {
     cluster.hooks[call] = failWithTimeout;
     const { outcomes } = await runAction((view) => planDisarm(view));
     expect(outcomes.map(({ status }) => status)).toEqual(steps);
+  });
+});
+
+describe('a member that applies no entries', () => {
+  const notServing = () =>
+    ({
+      status: { appliedIndex: 999n },
+      linearizable: { at: Date.now(), error: { kind: 'timeout', text: '' } },
+    }) as const;
+
+  test.each([
+    ['b', 'c'],
+    ['a', 'b'],
+  ])('is %s, so the leader moves to %s', async (name, successor) => {
+    const cluster = startFakeCluster({ [name]: notServing });
+    cluster.hooks.commitNoop = (member) => member === name && failWithTimeout();
+    expect(await runAction((view) => planMoveLeader(view, undefined))).toMatchObject({
+      status: 'done',
+      state: expect.stringMatching(`^${successor} is the leader; ${name} `),
+    });
+  });
+
+  test('is not the source of a snapshot, and stops a compaction', async () => {
+    startFakeCluster({ b: notServing });
+    expect(await prepare((view) => planSnapshot(view, 'file', false))).toMatchObject({
+      plan: { title: 'take a snapshot of c' },
+    });
+    expect(await prepare((view) => planCompaction(view, undefined))).toMatchObject({ kind: 'refused' });
+  });
+});
+
+describe('the state after an action', () => {
+  test('names the leader', async () => {
+    startFakeCluster();
+    expect((await runAction((view) => planCompaction(view, undefined))).state).toBe('a is the leader; 3/3 members up');
+  });
+
+  test('fails a compaction during which a member died', async () => {
+    const cluster = startFakeCluster();
+    cluster.hooks.compact = (member) => {
+      cluster.set({ c: 'down' });
+      if (member === 'c') failWithTimeout();
+    };
+    expect(await runAction((view) => planCompaction(view, undefined))).toMatchObject({
+      status: 'failed',
+      summary: expect.stringMatching(/^c is unreachable; compacted .*; c did not confirm it/),
+      state: 'a is the leader; c is unreachable',
+    });
+  });
+
+  test('does not blame the old leader if a third member has won the election', async () => {
+    const cluster = startFakeCluster();
+    cluster.hooks.moveLeader = () => {
+      Object.assign(cluster, { leader: 'b', term: 3n }).set({ c: 'down' });
+      failWithTimeout();
+    };
+    expect(await runAction(planFor('c', (member, view) => planMoveLeader(view, member)))).toMatchObject({
+      status: 'failed',
+      summary: 'c did not become the leader',
+      state: 'b is the leader; c is unreachable',
+    });
   });
 });

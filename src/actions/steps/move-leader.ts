@@ -23,9 +23,10 @@ export const runMoveLeaderStep: RunStep<MoveLeaderStep> = async function* ({ fro
   let latest = await refresh();
   while (!hasMoved(latest)) {
     if (cancelled.aborted) throw new StepStoppedError(`${target.label} is not the leader yet, but can still take over`);
+    // If the old leader has stepped down, the call's error is only its wait for the target.
     if (performance.now() > giveUpAt)
       throw new Error(
-        problem === undefined
+        problem === undefined || latest.leader.id !== from.id
           ? `${target.label} did not become the leader`
           : `${from.label} did not transfer leadership to ${target.label}: ${problem}`,
       );

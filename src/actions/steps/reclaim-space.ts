@@ -33,6 +33,7 @@ export const runCompactStep: RunStep<CompactStep> = async function* (step, conte
     (await withRootHint(client(voters[0]?.id ?? '').read('linearizable', deadlineMs))).revision;
   const revision = step.revision ?? (await readLatestRevision());
   const unconfirmed: NamedMember[] = [];
+  const failures: string[] = [];
   for (const member of voters) {
     const describe = () =>
       `compacting to revision ${formatInteger(revision)} on ${member.label}: ${formatElapsed(started, step.seconds)}`;
@@ -45,6 +46,8 @@ export const runCompactStep: RunStep<CompactStep> = async function* (step, conte
     } catch (error) {
       // The first call has compacted the cluster. A later failure only leaves that member unconfirmed.
       if (isFirst) throw error;
+      failures.push(`; ${member.label} did not confirm it (${errorMessage(error)})`);
+      continue;
     }
     if (isFirst && !isDone) await waitForCompaction(revision, call, context);
     if (!isDone) unconfirmed.push(member);
@@ -52,7 +55,11 @@ export const runCompactStep: RunStep<CompactStep> = async function* (step, conte
   const seconds = getElapsedSeconds(started);
   const text = `compacted to revision ${formatInteger(revision)} in ${formatSeconds(seconds)}`;
   const caveat = unconfirmed.length === 0 ? '' : `; ${joinLabels(unconfirmed)} could still be removing old revisions`;
-  return { text: text + caveat, seconds, isInterrupted: cancelled.aborted && unconfirmed.length > 0 };
+  return {
+    text: text + failures.join('') + caveat,
+    seconds,
+    isInterrupted: cancelled.aborted && unconfirmed.length > 0,
+  };
 };
 
 /** For example, "12s of about 30s". */

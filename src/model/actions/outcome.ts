@@ -1,7 +1,10 @@
 import { formatBytes, formatSeconds, plural } from '../../util/format.ts';
 import { sumBy } from '../../util/math.ts';
 import { formatStep, type Step } from '../core/step.ts';
+import { explainIneligibility, findVoterProblem } from '../maintenance/voter-problems.ts';
 import type { StatusSample } from '../sample/sample.ts';
+import { hasIssue } from '../view/member-state.ts';
+import { hasNoLeader, isVoter } from '../view/quorum.ts';
 import type { ClusterView } from '../view/view.ts';
 import type { ActionPlan, NoPlan, PlanStep } from './plan.ts';
 import { changesCluster, findLostEffect, getStepName, isOptionalStep } from './steps.ts';
@@ -37,6 +40,8 @@ export type ActionResult = {
   readonly status: 'done' | 'failed' | 'stopped' | 'cancelled' | 'unknown';
   readonly summary: string;
   readonly next?: Step | undefined;
+  /** Who leads and who is down after the run, as one sentence without the final period. */
+  readonly state?: string | undefined;
   readonly outcomes: readonly StepOutcome[];
   /** The steps that were never started. */
   readonly remaining: readonly PlanStep[];
@@ -65,6 +70,8 @@ type FinishedRun = {
   readonly cancelled: boolean;
   /** The view after the last step. A step whose effect is gone by then counts as failed. */
   readonly view?: ClusterView | undefined;
+  /** The view before the first change of the cluster, if there was one. */
+  readonly viewBefore?: ClusterView | undefined;
 };
 
 export function concludeAction(plan: ActionPlan, run: FinishedRun): ActionResult {
@@ -77,10 +84,11 @@ export function concludeAction(plan: ActionPlan, run: FinishedRun): ActionResult
   const last = outcomes.at(-1);
   if (last?.stopReason !== undefined) failures.push({ ...last, status: 'stopped', text: last.stopReason });
   const lostEffects = findLostEffects(outcomes, view);
-  const problems = [...new Set([...failures.map(({ text }) => text), ...lostEffects.values()])];
-  const status = cancelled ? 'cancelled' : (failures.at(-1)?.status ?? (lostEffects.size > 0 ? 'failed' : 'done'));
-  // Freed space still counts if the member has gone down since.
-  const lasting = outcomes.filter((outcome) => outcome.bytes !== undefined || !lostEffects.has(outcome));
+  // A step that failed or was stopped has already named such a voter.
+  const damage = [...lostEffects.values(), ...(failures.length === 0 ? listFailedVoters(run.viewBefore, view) : [])];
+  const problems = [...new Set([...failures.map(({ text }) => text), ...damage])];
+  const status = cancelled ? 'cancelled' : (failures.at(-1)?.status ?? (damage.length > 0 ? 'failed' : 'done'));
+  const lasting = outcomes.filter((outcome) => !lostEffects.has(outcome));
   const achieved =
     describeFreedSpace(lasting) ?? (cancelled || problems.length > 0 ? describeChanges(lasting) : undefined);
   const parts = [
@@ -91,7 +99,33 @@ export function concludeAction(plan: ActionPlan, run: FinishedRun): ActionResult
   ];
   const summary = parts.length > 0 ? parts.join('; ') : describeSuccess(outcomes);
   const next = view && plan.suggestNext?.(view, status === 'done');
-  return { plan, status: status === 'skipped' ? 'done' : status, summary, next, outcomes, remaining };
+  const state = view && describeFinalState(view);
+  return { plan, status: status === 'skipped' ? 'done' : status, summary, next, state, outcomes, remaining };
+}
+
+/** Describes the voters that have failed since the run began to change the cluster. */
+export function listFailedVoters(before: ClusterView | undefined, after: ClusterView | undefined): readonly string[] {
+  const healthy = before?.members.filter((member) => isVoter(member) && !explainIneligibility(member)) ?? [];
+  return (after?.members ?? []).flatMap((member) => {
+    // Another run can be defragmenting the member by now.
+    const counts = healthy.some(({ id }) => id === member.id) && !hasIssue(member, 'defragmenting');
+    return (counts && explainIneligibility(member)) || [];
+  });
+}
+
+/** "cp-1 is the leader; cp-3 is unreachable" */
+function describeFinalState(view: ClusterView): string {
+  const { members, leader } = view;
+  if (members.every(({ access }) => access === 'down')) return 'all members are unreachable';
+  const problems = members.flatMap((member) => {
+    const text = findVoterProblem(member)?.text ?? (member.reads === 'late' && 'is late with a read');
+    return text ? `${member.label} ${text}` : [];
+  });
+  const noLeader = hasNoLeader(view) ? 'there is no leader' : 'the leader is unknown';
+  const up = `${members.length}/${members.length} ${view.unpolled ? 'queried ' : ''}${plural(members, 'member')} up`;
+  return [leader.name ? `${leader.name} is the leader` : noLeader, ...(problems.length > 0 ? problems : [up])].join(
+    '; ',
+  );
 }
 
 /** The result of a single step is that of the action, except that defragmentations are only summed up. */

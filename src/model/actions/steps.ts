@@ -1,9 +1,8 @@
 import { formatBytes, formatDuration, formatInteger } from '../../util/format.ts';
 import { blocked, type GuardResult, notChecked, passed } from '../core/guard.ts';
 import { pickSuccessor } from '../maintenance/successor.ts';
-import { explainIneligibility, isCaughtUp } from '../maintenance/voter-problems.ts';
+import { isCaughtUp } from '../maintenance/voter-problems.ts';
 import { formatAlarm, formatAlarmTypes, isAlarmActive } from '../view/alarms.ts';
-import { hasIssue } from '../view/member-state.ts';
 import { isVoter } from '../view/quorum.ts';
 import type { ClusterView } from '../view/view.ts';
 import type {
@@ -20,7 +19,7 @@ import type {
   WaitForRestartStep,
   WaitUntilSafeStep,
 } from './plan.ts';
-import { checkChange, checkDisarm, describeLagging, findLeaderBlocker } from './preconditions.ts';
+import { checkChange, checkDisarm, checkTransfer, describeLagging, findLeaderBlocker } from './preconditions.ts';
 import { formatDbSizes, isRescued, listFullMembers, shouldDefragment } from './space.ts';
 
 /** `skip` means that the step is no longer needed. Any other result but `passed` ends the run. */
@@ -53,8 +52,6 @@ export const isDisruptive = (step: PlanStep): boolean => getDefinition(step).isD
 export const isUndo = (step: PlanStep): boolean => step.kind === 'move-leader' && step.isUndo === true;
 export const getStepName = (step: PlanStep): string => getDefinition(step).name(step);
 export const describePlanStep = (step: PlanStep): string => getDefinition(step).describe(step);
-/** Whether the step's effect can be checked again later. */
-export const canLoseEffect = (step: PlanStep): boolean => getDefinition(step).findLostEffect !== undefined;
 export const findLostEffect = (step: PlanStep, view: ClusterView): string | undefined =>
   getDefinition(step).findLostEffect?.(step, view);
 
@@ -115,17 +112,12 @@ const defragment: StepDefinition<DefragmentStep> = {
       return notChecked(`the rule cannot be evaluated, because the sizes of ${member.label} are unknown`);
     return isMet ? passed : skip(`the rule is false for ${member.label} (${sizes})`);
   },
-  findLostEffect: ({ member }, { members }) => {
-    const current = members.find(({ id }) => id === member.id);
-    // Another run may be defragmenting the member by now.
-    return current === undefined || hasIssue(current, 'defragmenting') ? undefined : explainIneligibility(current);
-  },
 };
 
 const moveLeader: StepDefinition<MoveLeaderStep> = {
   changesCluster: true,
   isDisruptive: true,
-  guard: (step, view) => (step.isUndo ? passed : checkChange(view)),
+  guard: (step, view) => (step.isUndo ? passed : checkTransfer(view)),
   name: ({ from }) => `the leader transfer from ${from.label}`,
   describe: ({ from, to }) => `move the leader from ${from.label} to ${to?.label ?? 'the healthiest follower'}`,
   check: ({ from, to }, view) => {

@@ -41,6 +41,7 @@ export function drawActionRun(props: OverlayProps): Line[] {
     lines.push(
       row(columns, []),
       ...drawItem('', result.summary, props, result.status === 'done' ? 'ok' : 'critical'),
+      ...(result.state === undefined ? [] : drawItem('', `Now ${result.state}.`, props, 'plain')),
       ...drawSteps(result.next === undefined ? [] : [result.next], 'Next: ', props),
     );
   const title = planned !== undefined && isPlan(planned) ? planned.title : id;

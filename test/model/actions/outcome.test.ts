@@ -30,7 +30,7 @@ test('a signal after completion has no effect, but one that interrupts a wait in
 const disarm: PlanStep = { kind: 'disarm', alarms: ['NOSPACE'], maxUsedRatio: 0.98 };
 const disarmed: StepOutcome = { step: disarm, status: 'done', text: 'the alarm NOSPACE is disarmed' };
 const concludeWithView = (outcomes: readonly StepOutcome[], view: ClusterView) =>
-  concludeAction(plan, { outcomes, remaining: [], cancelled: false, view });
+  concludeAction(plan, { outcomes, remaining: [], cancelled: false, view, viewBefore: healthy });
 const [leader, follower, other] = [
   makeMemberView('m1', { role: 'leader' }),
   makeMemberView('m2'),
@@ -67,6 +67,7 @@ test('a defragmented member that is down at the end is not a success, but its fi
   expect(concludeWithView([smaller], healthy).status).toBe('done');
   expect(concludeWithView([smaller], makeClusterView([leader, follower, makeDownMember('m3')]))).toMatchObject({
     status: 'failed',
+    state: 'm1 is the leader; m3 is unreachable',
     summary: 'm3 is unreachable; 1 member defragmented in 1 s: 9.0M before, 1.0M now',
   });
 });

@@ -62,6 +62,8 @@ export function runActionCommand(flags: ActionFlags, command: ActionCommand): Pr
   const run = async (cancelled: AbortSignal, getSignalCode: () => number | undefined) => {
     const members: CollectedStates | undefined = command.reportsMembers ? {} : undefined;
     const { status, planned, result } = await planAndRun({ flags, command, output, members, cancelled });
+    if (result?.state)
+      await output.writeText(formatRunLine('after', output.shorten(result.state), output.getTimestamp()));
     const note = result && command.getNote?.(result);
     if (note !== undefined) await output.writeText(formatRunLine('note', note, output.getTimestamp()));
     if (result) await output.writeText(formatActionResult(output.shorten(result)));
