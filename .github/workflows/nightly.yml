@@ -31,6 +31,7 @@ jobs:
           - npm run oracle
           - npm run oracle -- --members 5
           - npm run oracle -- --wide
+          - npm run oracle -- --failpoints
           - npm run oracle:mistakes
     uses: ./.github/workflows/run.yml
     with:

@@ -37,3 +37,26 @@ test.each([
   expect(listMistakes(scene)).toEqual([]);
   expect(listMistakes({ ...scene, ...change }).join()).toContain(mistake);
 });
+
+const makeClientLog = (ms: number | null, lastEventAt = Number.POSITIVE_INFINITY) => {
+  const times = Array.from({ length: 300 }, (_, second) => second * 1000);
+  return { reads: times.map((at) => [at, ms] as const), eventsAt: times.filter((at) => at <= lastEventAt) };
+};
+
+test.each([
+  ['calls a member ok while its clients wait', makeClientLog(null), { okMembers: ['cp-2'] }],
+  ['misses clients that wait', makeClientLog(1500), { badge: 'HEALTHY' }],
+  ['allows a drain that needs a member whose clients wait', makeClientLog(null), { drainable: ['cp-1'] }],
+  [
+    'says that clients wait while they are served',
+    makeClientLog(5),
+    { headline: 'cp-2 is slow, so its clients wait.' },
+  ],
+  ['misses watches that get no events', makeClientLog(5, 10_000), { slowWatches: { 'cp-2': false } }],
+])('the judge finds a screen that %s', (mistake, log, change) => {
+  const acknowledgedAt = log.reads.map(([at]) => at);
+  const clients = { 'cp-1': makeClientLog(5), 'cp-2': log, 'cp-3': makeClientLog(5) };
+  const calm = { ...scene, badge: 'DEGRADED', at: 250_000, truth: { ...truth, acknowledgedAt, clients } };
+  expect(listMistakes(calm)).toEqual([]);
+  expect(listMistakes({ ...calm, ...change }).join()).toContain(mistake);
+});

@@ -1,14 +1,16 @@
 import { join } from 'node:path';
 import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import { formatStep } from '../../src/model/core/step.ts';
-import { assessDrain, summarizeSafeToStop } from '../../src/model/maintenance/can-drain.ts';
+import { assessDrain, listDrains, summarizeSafeToStop } from '../../src/model/maintenance/can-drain.ts';
 import type { Thresholds } from '../../src/model/metrics/thresholds.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import { type Diagnosis, getDiagnosis } from '../../src/model/summary/diagnosis.ts';
 import { isUnavailable } from '../../src/model/view/member-state.ts';
+import type { ClusterView } from '../../src/model/view/view.ts';
 import type { FieldDisk } from '../lab/field-disks.ts';
 import { formatUtcTime } from '../model/watch-recording.ts';
+import { type ClientScene, clientRules } from './client-rules.ts';
 import { moveToDisk } from './move-to-disk.ts';
 import { removeMetrics, startLater } from './reduce-evidence.ts';
 import { type AppliedFault, type FaultKind, readTruth, runFiles, type Truth } from './truth.ts';
@@ -16,24 +18,22 @@ import { type AppliedFault, type FaultKind, readTruth, runFiles, type Truth } fr
 export type OracleScore = { readonly samples: number; readonly errors: readonly string[]; readonly hasPassed: boolean };
 
 /** The first two lines of the screen, and what was true at that time. */
-type Scene = Pick<Diagnosis, 'headline' | 'effect' | 'dont'> & {
-  /** The running members that the gate allows, except for the subject of the headline. */
-  readonly approved?: readonly string[];
-  readonly steps?: readonly string[];
-  readonly isGuess?: boolean;
-  readonly at: number;
-  readonly badge: string;
-  readonly allowsDrain: boolean;
-  readonly truth: Truth;
-  /** The faults that have begun, and the last one that is still applied, or else the one that ended last. */
-  readonly faults: readonly AppliedFault[];
-  readonly fault: AppliedFault | undefined;
-  readonly isFaultMeasurable: boolean;
-  readonly openedAt: number;
-};
+type Scene = ClientScene &
+  Pick<Diagnosis, 'effect' | 'dont'> & {
+    /** The running members that the gate allows, except for the subject of the headline. */
+    readonly approved?: readonly string[];
+    readonly steps?: readonly string[];
+    readonly isGuess?: boolean;
+    readonly allowsDrain: boolean;
+    /** The faults that have begun, and the last one that is still applied, or else the one that ended last. */
+    readonly faults: readonly AppliedFault[];
+    readonly fault: AppliedFault | undefined;
+    readonly isFaultMeasurable: boolean;
+  };
 
 /** Each rule is named after the mistake that it finds. */
 const rules: Readonly<Record<string, (scene: Scene) => boolean | undefined>> = {
+  ...clientRules,
   // A sample takes up to 2 s, so it can contain a write that was acknowledged after its timestamp.
   'claims service without a write': (scene) =>
     /(Reads( and writes)?|Writes) work/.test(scene.effect) && !wasAcknowledged(scene, -4, 2),
@@ -92,7 +92,7 @@ export const isDisruptive = (step: string): boolean =>
   /^(Restart|Reboot) |restarts etcd|(and|then|,) restart (them|the)|rescue member|--without/.test(step);
 
 /** These mistakes fail a run even if they are rare. */
-const harmful = /claims service|allows a drain|advises a disruption/;
+const harmful = /claims service|calls a member ok|allows a drain|advises a disruption/;
 const maxWideErrorShare = 0.015;
 
 /** Words that claim a cause, followed by the faults that make the claim true. */
@@ -101,7 +101,16 @@ const claims: readonly (readonly [RegExp, ...FaultKind[]])[] = [
   [/just added/, 'replace'],
   [/network .* (slow|loses packets)/, 'packet-loss'],
   [/keeps restarting/, 'crash-loop', 'disk-full'],
-  [/slow disk|hangs on its disk/, 'slow-disk', 'hung-disk', 'disk-40ms', 'fsync-stalls'],
+  [
+    /slow disk|hangs on its disk/,
+    'slow-disk',
+    'hung-disk',
+    'disk-40ms',
+    'fsync-stalls',
+    'hung-backend',
+    'slow-wal-write',
+    'failpoint',
+  ],
   [
     /cut off from|reach each other|do not reach/,
     'peer-firewall',
@@ -122,6 +131,7 @@ const claims: readonly (readonly [RegExp, ...FaultKind[]])[] = [
     'crash',
     'power-cut',
     'quorum-lost',
+    'failpoint',
   ],
 ];
 
@@ -170,9 +180,12 @@ function replayScenes(samples: readonly ClusterSample[], truth: Truth): readonly
       faults.findLast(({ removedAt }) => at <= removedAt) ??
       faults.toSorted((a, b) => a.removedAt - b.removedAt).at(-1);
     // Only a member's own metrics show the latency of its disk.
+    const hasMetrics = members.some(
+      ({ name, metricsError }) => fault?.members.includes(name) && metricsError?.kind !== 'refused',
+    );
+    // A failpoint can be harmless, so only the rules about clients say whether it must be reported.
     const isFaultMeasurable =
-      (fault?.kind !== 'slow-disk' && fault?.kind !== 'partial') ||
-      members.some(({ name, metricsError }) => fault.members.includes(name) && metricsError?.kind !== 'refused');
+      fault?.kind !== 'failpoint' && (hasMetrics || (fault?.kind !== 'slow-disk' && fault?.kind !== 'partial'));
     const isSafe = badge.level === 'ok' && summarizeSafeToStop(view).text.startsWith('Safe to take down:');
     const screen = {
       badge: badge.label,
@@ -180,12 +193,25 @@ function replayScenes(samples: readonly ClusterSample[], truth: Truth): readonly
       effect,
       dont,
       approved,
+      ...describeMembers(view),
       steps: steps.map((step) => nameHosts(formatStep(step), sample)),
       isGuess: source !== undefined && 'confidence' in source && source.confidence !== 'high',
       allowsDrain: goOn ? goOn.word === 'GO' : isSafe,
     };
     return { ...screen, at, truth, faults, fault, isFaultMeasurable, openedAt: samples[0]?.at ?? at };
   });
+}
+
+function describeMembers(view: ClusterView): Pick<ClientScene, 'okMembers' | 'drainable' | 'slowWatches'> {
+  const { members, findings } = view;
+  const hasFinding = (id: string) => findings.some(({ check, subject }) => check === 'slow-watchers' && subject === id);
+  return {
+    okMembers: members.filter(({ health }) => health === 'ok').map(({ label }) => label),
+    drainable: listDrains(view).flatMap(({ label, answer }) => (answer === 'yes' ? label : [])),
+    slowWatches: Object.fromEntries(
+      members.flatMap(({ id, label, sample }) => (sample.metrics ? [[label, hasFinding(id)]] : [])),
+    ),
+  };
 }
 
 /** Replaces the address of each member that has a host of its own. */
@@ -198,7 +224,7 @@ const nameHosts = (text: string, { members }: ClusterSample): string =>
 export function listMistakes(scene: Scene): readonly string[] {
   const { at, fault, badge, headline, effect } = scene;
   const age = Math.round((at - (fault?.startedAt ?? at)) / 1000);
-  const context = `${formatUtcTime(at)} [${fault ? `${fault.kind} ${fault.members} +${age}s` : 'no fault'}]`;
+  const context = `${formatUtcTime(at)} [${fault ? `${fault.detail ?? fault.kind} ${fault.members} +${age}s` : 'no fault'}]`;
   return Object.entries(rules).flatMap(([name, isBroken]) =>
     isBroken(scene) ? `${context} ${name}: ${badge} ${headline} ${effect}` : [],
   );

@@ -9,9 +9,11 @@ import { createFakeKubernetes } from '../lab/kubernetes-nodes.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
 import { moveLeader, waitForLeader } from '../lab/leadership.ts';
 import type { LabMember } from '../lab/member.ts';
-import { slowDownDisk } from '../lab/slow-disk.ts';
+import { slowDownBackend, slowDownDisk, slowDownWalWrites } from '../lab/slow-disk.ts';
 import { eventually, sleep } from '../lab/wait.ts';
 import { createSeededRandom } from '../recovery/scenario.ts';
+import { startClients } from './clients.ts';
+import { failpointFlags, failpointSchedule } from './failpoint-faults.ts';
 import { type AppliedFault, type FaultKind, runFiles, type Truth } from './truth.ts';
 
 export type RunOptions = {
@@ -20,14 +22,22 @@ export type RunOptions = {
   readonly disk: FieldDisk;
   readonly program: string;
   readonly directory: string;
-  readonly isWide: boolean;
+  readonly faults: keyof typeof schedules;
 };
 
 /** Applies a fault, and returns what removes it. */
 type Injector = (cluster: LabCluster, member: LabMember) => Promise<() => unknown>;
 
-/** `during` happens to another member while the fault lasts. */
-type Entry = readonly [FaultKind, seconds: number, Injector, during?: Entry];
+export type ScheduledFault = Pick<AppliedFault, 'kind' | 'detail'> & {
+  readonly seconds: number;
+  readonly inject: Injector;
+  /** By default, the seed picks the member. */
+  readonly role?: 'leader' | 'follower';
+  /** Happens to another member while the fault lasts. */
+  readonly during?: ScheduledFault;
+};
+
+const plan = (kind: FaultKind, seconds: number, inject: Injector): ScheduledFault => ({ kind, seconds, inject });
 
 const stopWith =
   (stop: typeof kill9): Injector =>
@@ -37,57 +47,49 @@ const stopWith =
   };
 
 /** A power cut is missing, because the members share one host. */
-const schedule: readonly Entry[] = [
-  ['planned-reboot', 24, stopWith(terminate)],
-  ['planned-reboot', 24, stopWith(terminate)],
-  ['restart', 3, stopWith(terminate)],
-  ['kill', 9, stopWith(kill9)],
-  ['crash', 24, stopWith(kill9)],
-  ['quorum-lost', 24, stopWith(kill9)],
-  ['slow-disk', 24, (_, member) => slowDownDisk(member, 300)],
-  ['hung-disk', 24, (_, member) => slowDownDisk(member, 600_000)],
-  ['move-leader', 2, (cluster, member) => moveLeader(cluster, member).then(() => () => {})],
-  [
-    'freeze',
-    24,
-    async (_, member) => {
-      pause(member);
-      return () => resume(member);
-    },
-  ],
-  [
-    'peer-firewall',
-    24,
-    async ({ links, members }, member) => {
-      links?.partition(
-        [member],
-        members.filter((other) => other !== member),
-      );
-      return () => links?.healAll();
-    },
-  ],
+const schedule: readonly ScheduledFault[] = [
+  plan('planned-reboot', 24, stopWith(terminate)),
+  plan('planned-reboot', 24, stopWith(terminate)),
+  plan('restart', 3, stopWith(terminate)),
+  plan('kill', 9, stopWith(kill9)),
+  plan('crash', 24, stopWith(kill9)),
+  plan('quorum-lost', 24, stopWith(kill9)),
+  plan('slow-disk', 24, (_, member) => slowDownDisk(member, 300)),
+  plan('hung-disk', 24, (_, member) => slowDownDisk(member, 600_000)),
+  plan('slow-wal-write', 24, (_, member) => slowDownWalWrites(member, 700)),
+  plan('hung-backend', 24, (_, member) => slowDownBackend(member, 600_000)),
+  plan('move-leader', 2, (cluster, member) => moveLeader(cluster, member).then(() => () => {})),
+  plan('freeze', 24, async (_, member) => {
+    pause(member);
+    return () => resume(member);
+  }),
+  plan('peer-firewall', 24, async ({ links, members }, member) => {
+    links?.partition(
+      [member],
+      members.filter((other) => other !== member),
+    );
+    return () => links?.healAll();
+  }),
 ];
 
 const secondFaults: readonly FaultKind[] = ['crash', 'freeze', 'slow-disk', 'hung-disk', 'peer-firewall'];
 
 /** Packet loss and blocked ports need separate hosts, so only the stored runs have them. */
-const wideSchedule: readonly Entry[] = [
-  ...schedule.flatMap((entry): Entry[] =>
-    secondFaults.includes(entry[0]) ? [['planned-reboot', 10, stopWith(terminate), entry]] : [],
+const wideSchedule: readonly ScheduledFault[] = [
+  ...schedule.flatMap((during) =>
+    secondFaults.includes(during.kind) ? { ...plan('planned-reboot', 10, stopWith(terminate)), during } : [],
   ),
-  ['disk-40ms', 36, (_, member) => slowDownDisk(member, 40)],
-  [
-    'no-inbound',
-    36,
-    async ({ links, members }, member) => {
-      for (const other of members) links?.link(member, other).cut();
-      return () => links?.healAll();
-    },
-  ],
+  plan('disk-40ms', 36, (_, member) => slowDownDisk(member, 40)),
+  plan('no-inbound', 36, async ({ links, members }, member) => {
+    for (const other of members) links?.link(member, other).cut();
+    return () => links?.healAll();
+  }),
 ];
 
+const schedules = { single: schedule, wide: wideSchedule, failpoints: failpointSchedule };
+
 /** Records every fault once, in a seeded order, on real members with RKE2's raft timeouts. */
-export async function recordRun({ seed, members, disk, program, directory, isWide }: RunOptions): Promise<void> {
+export async function recordRun({ seed, members, disk, program, directory, faults }: RunOptions): Promise<void> {
   const names = Array.from({ length: members }, (_, index) => `cp-${index + 1}`);
   const timeouts = { heartbeatMs: 500, electionMs: 5000 };
   const cluster = await startCluster({
@@ -98,19 +100,18 @@ export async function recordRun({ seed, members, disk, program, directory, isWid
     inMemory: true,
     disk,
     ...timeouts,
+    ...(faults === 'failpoints' && { failpoints: true, extraArgs: failpointFlags }),
   });
-  const acknowledgedAt: number[] = [];
-  const write = ({ api }: LabMember) => api.put('/probe', 'x', 8000).then(() => acknowledgedAt.push(Date.now()));
-  const writer = setInterval(() => Promise.allSettled(cluster.members.map(write)), 1000);
+  const { stop, ...seen } = startClients(cluster.members);
   try {
     for (const name of names) await createFakeKubernetes(cluster).putNode(name, 'ready');
     const file = join(cluster.directory, 'recording.ndjson');
     const recorder = startChild(program, ['record', file, '--endpoints', cluster.endpoints.join()], `${file}.log`);
     await sleep(20_000);
     const truth: Truth = {
-      faults: await applyFaults(cluster, seed, isWide ? wideSchedule : schedule),
-      isWide,
-      acknowledgedAt,
+      faults: await applyFaults(cluster, seed, schedules[faults]),
+      isWide: faults !== 'single',
+      ...seen,
       hasPeerProxies: true,
       disk,
     };
@@ -119,7 +120,7 @@ export async function recordRun({ seed, members, disk, program, directory, isWid
     writeFileSync(join(directory, runFiles.recording), gzipSync(readFileSync(file), { level: 9 }));
     writeFileSync(join(directory, runFiles.truth), gzipSync(JSON.stringify(truth)));
   } finally {
-    clearInterval(writer);
+    stop();
     await cluster.stop();
   }
 }
@@ -127,12 +128,15 @@ export async function recordRun({ seed, members, disk, program, directory, isWid
 async function applyFaults(
   cluster: LabCluster,
   seed: number,
-  entries: readonly Entry[],
+  entries: readonly ScheduledFault[],
 ): Promise<readonly AppliedFault[]> {
   const random = createSeededRandom(seed, 'oracle');
   const faults: AppliedFault[] = [];
   for (const entry of random.shuffle(entries)) {
-    faults.push(...(await applyFault(cluster, entry, random.shuffle(cluster.members))));
+    const leader = await waitForLeader(cluster);
+    const hasRole = (member: LabMember) => Number(entry.role === (member === leader ? 'leader' : 'follower'));
+    const order = random.shuffle(cluster.members).toSorted((a, b) => hasRole(b) - hasRole(a));
+    faults.push(...(await applyFault(cluster, entry, order)));
     await sleep(random.pick([15_000, 30_000, 45_000]));
   }
   return faults;
@@ -141,7 +145,7 @@ async function applyFaults(
 /** The fault hits the first of the `running` members. */
 async function applyFault(
   cluster: LabCluster,
-  [kind, seconds, inject, during]: Entry,
+  { kind, detail, seconds, inject, during }: ScheduledFault,
   running: readonly LabMember[],
 ): Promise<readonly AppliedFault[]> {
   const { putNode } = createFakeKubernetes(cluster);
@@ -161,5 +165,5 @@ async function applyFault(
   const recoveredAt = Date.now();
   if (node) await sleep(8000).then(() => putNode(node, 'ready', { bootId: String(recoveredAt) }));
   const uncordonedAt = node ? Date.now() : undefined;
-  return [{ kind, members, leader, startedAt, removedAt, recoveredAt, uncordonedAt }, ...others];
+  return [{ kind, detail, members, leader, startedAt, removedAt, recoveredAt, uncordonedAt }, ...others];
 }

@@ -7,11 +7,14 @@ export type FaultKind =
   | ('planned-reboot' | 'restart' | 'move-leader' | 'cordon' | 'boots-without-etcd' | 'boots-firewalled')
   | ('kill' | 'crash' | 'power-cut' | 'freeze' | 'slow-disk' | 'hung-disk' | 'peer-firewall' | 'quorum-lost')
   | ('no-inbound' | 'no-outbound' | 'partial' | 'packet-loss' | 'client-port' | 'replace')
-  | ('cpu-quota' | 'fsync-stalls' | 'disk-40ms' | 'nospace' | 'disk-full' | 'crash-loop' | 'defrag');
+  | ('cpu-quota' | 'fsync-stalls' | 'disk-40ms' | 'nospace' | 'disk-full' | 'crash-loop' | 'defrag')
+  | ('slow-wal-write' | 'hung-backend' | 'failpoint');
 
 /** A fault that was really applied. Times are epoch ms. */
 export type AppliedFault = {
   readonly kind: FaultKind;
+  /** The name and term of a failpoint. */
+  readonly detail?: string | undefined;
   readonly members: readonly string[];
   /** The leader when the fault began. */
   readonly leader: string;
@@ -35,6 +38,15 @@ export type Truth = {
   readonly faults: readonly AppliedFault[];
   /** When each write of the test's own client was acknowledged. It writes through every member once per second. */
   readonly acknowledgedAt: readonly number[];
+  /** What that client saw through each member, by name. Older runs lack it. */
+  readonly clients?: Readonly<Record<string, ClientLog>> | undefined;
+};
+
+export type ClientLog = {
+  /** When each linearizable read began, and its duration in ms, or null if it failed. */
+  readonly reads: readonly (readonly [at: number, ms: number | null])[];
+  /** When its watch got a response. */
+  readonly eventsAt: readonly number[];
 };
 
 export const runFiles = { truth: 'truth.json.gz', recording: 'recording.ndjson.gz' } as const;
