@@ -3,12 +3,20 @@ import { toAlertName } from '../../src/daemon/outputs/alertmanager.ts';
 import { causeDefinitions } from '../../src/model/causes/causes.ts';
 import type { Check } from '../../src/model/checks/check.ts';
 import { checks, findCheckUnit, findSharedMetric, thresholdChecks } from '../../src/model/checks/checks.ts';
-import { metricRegistry } from '../../src/model/metrics/registry.ts';
 import type { Rule } from '../../src/model/rules/rule.ts';
 import { ruleSets } from '../../src/model/rules/rule-sets.ts';
 import { legacyCauseIds } from '../../src/model/view/cause.ts';
 import { toPromql } from '../manifests/promql.ts';
-import { code, joinParts, type PageBlocks, renderCodeBlock, renderTable, toMarkdown } from './markdown.ts';
+import {
+  code,
+  codeList,
+  joinParts,
+  type PageBlocks,
+  renderCodeBlock,
+  renderTable,
+  toMarkdown,
+  wrapParagraph,
+} from './markdown.ts';
 import { formatExact, renderLevels } from './thresholds.ts';
 
 export const checkBlocks: PageBlocks = {
@@ -24,11 +32,16 @@ export const checkBlocks: PageBlocks = {
         toMarkdown(check.inputs),
       ]),
     ),
-  thresholds: () =>
-    renderTable(
-      ['Check', 'Warning', 'Critical', 'Value'],
-      checks.filter(({ id }) => thresholdChecks.includes(id)).map(renderThresholds),
-    ),
+  thresholds: () => {
+    const adjustable = checks.filter(({ id }) => thresholdChecks.includes(id));
+    const { shared = [], own = [] } = Object.groupBy(adjustable, ({ id }) => (findSharedMetric(id) ? 'shared' : 'own'));
+    return joinParts([
+      renderTable(['Check', 'Warning', 'Critical', 'Value'], own.map(renderThresholds)),
+      wrapParagraph(
+        `These share the thresholds of [their metric](metrics.md): ${codeList(shared.map(({ id }) => id))}.`,
+      ),
+    ]);
+  },
   causes: () =>
     renderTable(
       ['Cause', 'Title', 'Evidence'],
@@ -45,11 +58,8 @@ const renderDelay = ({ forSeconds, outlastsWindow }: Check): string =>
   [forSeconds && formatExact(forSeconds, 'seconds'), outlastsWindow && 'window'].filter(Boolean).join(', ');
 
 function renderThresholds({ id, levels, thresholdNote }: Check): readonly string[] {
-  const metric = findSharedMetric(id);
   const unit = findCheckUnit(id) ?? 'count';
-  if (metric === undefined)
-    return [code(id), ...renderLevels(levels, unit), toMarkdown(thresholdNote ?? thresholdSyntax[unit].noun)];
-  return [code(id), ...renderLevels(metricRegistry[metric].levels, unit), code(metric)];
+  return [code(id), ...renderLevels(levels, unit), toMarkdown(thresholdNote ?? thresholdSyntax[unit].noun)];
 }
 
 const renderRules = (rules: readonly Rule[]): string =>
