@@ -27,7 +27,10 @@ export function deriveReadState(moment: Moment, member: MemberSample): ReadState
   if (level !== undefined && listSharedWaits(moment).length === 0) return level === 'critical' ? 'blocked' : 'slow';
   if (level !== undefined || isLate(moment, member.id)) return 'late';
   if (member.ownReads === undefined) return recallReadState(moment, member);
-  return hasCompletedRead(member, moment.changes('leader').at(-1)?.at) ? 'served' : 'untested';
+  // A user who is denied reads less often, and gets no yes from a gate.
+  const staleAt = moment.sample.lockProblem === 'denied' ? 0 : moment.at - validSeconds(moment) * 1000;
+  const fromAt = Math.max(staleAt, moment.changes('leader').at(-1)?.at ?? Number.POSITIVE_INFINITY);
+  return hasCompletedRead(member, fromAt) ? 'served' : 'untested';
 }
 
 /** Whether a read has succeeded since `fromAt`, however slowly. An overdue read after a fast one looks like a stall. */
@@ -62,16 +65,19 @@ export function listSharedWaits(moment: Moment): readonly MemberSample[] {
   return isShared && countVoters(moment.sample).needed > 1 ? waiting : [];
 }
 
-/** How long a read or the leader's traffic counts in an older recording. */
-const recalledSeconds = { read: 10, traffic: 2 };
+/** How long the result of a read counts. */
+const validSeconds = ({ sample }: Moment): number => Math.max(10, 2.5 * sample.intervalSeconds);
+
+/** How long the leader's traffic counts in an older recording. */
+const trafficSeconds = 2;
 
 function recallReadState(moment: Moment, member: MemberSample): ReadState {
   const { at = 0, value: leader } = moment.changes('leader').at(-1) ?? {};
   if (leader?.state !== 'leader') return 'not-recorded';
-  const first = moment.since(Math.max(recalledSeconds.read, 2.5 * moment.sample.intervalSeconds));
+  const first = moment.since(validSeconds(moment));
   if (hasCompletedRead(member, Math.max(at, first.at))) return 'served';
   if (leader.id === member.id) return 'heard';
-  const span = getPageSpan(moment, leader.id, recalledSeconds.traffic);
+  const span = getPageSpan(moment, leader.id, trafficSeconds);
   return sumIncrease(span, 'etcd_network_peer_received_bytes_total', { From: member.id }) > 0
     ? 'heard'
     : 'not-recorded';

@@ -374,7 +374,7 @@ describe('causes', () => {
   test("suggest a caught-up follower as the next leader if the leader's disk is slow", () => {
     const nextWhenBehind = (...behind: string[]) => {
       const status = (name: string, at: number) => {
-        const raftIndex = BigInt((behind.includes(name) ? 3000 : 9000) + at);
+        const raftIndex = BigInt((behind.includes(name) ? 3000 : 9000) + 4000 * at);
         return { raftIndex, appliedIndex: raftIndex };
       };
       const [cause] = simulateView(20, (at) => ({
@@ -409,9 +409,9 @@ describe('causes', () => {
   test('make no unsupported claims about a disk without metrics', () => {
     const upTo = (index: number) => ({ raftIndex: BigInt(index), appliedIndex: BigInt(index) });
     const view = simulateView(20, (at) => ({
-      a: { page: makePage(at), status: upTo(9000 + at) },
-      b: { page: makePage(at), status: upTo(9000 + at) },
-      c: { page: false, status: upTo(1000 + at) },
+      a: { page: makePage(at), status: upTo(9000 + 5000 * at) },
+      b: { page: makePage(at), status: upTo(9000 + 5000 * at) },
+      c: { page: false, status: upTo(1000 + 5000 * at) },
     }));
     expect(view.causes[0]).toMatchObject({
       cause: 'slow-disk',

@@ -205,7 +205,9 @@ test('a defragmentation inhibits its symptoms for five minutes only', () => {
 
 test('a slow read counts only when the next one confirms it', () => {
   const replay = (...seconds: number[]) =>
-    simulateView(2 * seconds.length - 2, (at) => ({ b: { linearizable: { at, seconds: seconds[at / 2] } } }));
+    simulateView(2 * seconds.length - 2, (at) => ({
+      b: { linearizable: { at: startTimeMs + at * 1000, seconds: seconds[at / 2] } },
+    }));
   expect(
     [replay(3), replay(0.01, 3), replay(3, 0.01), replay(3, 3)].map((view) => [
       assessCluster(view).verdict,

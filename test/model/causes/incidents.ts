@@ -147,8 +147,8 @@ export const incidents: Readonly<Record<CauseId, readonly Incident[]>> = {
     ),
     makeIncident(20, (at) => {
       const makeStatus = (index: number) => ({ raftIndex: BigInt(index), appliedIndex: BigInt(index) });
-      const healthy = { page: makePage(at), status: makeStatus(9000 + at) };
-      return { a: healthy, b: healthy, c: { page: false, status: makeStatus(1000 + at) } };
+      const healthy = { page: makePage(at), status: makeStatus(9000 + 5000 * at) };
+      return { a: healthy, b: healthy, c: { page: false, status: makeStatus(1000 + 5000 * at) } };
     }),
   ],
   'busy-host': [

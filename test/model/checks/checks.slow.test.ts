@@ -94,7 +94,7 @@ describe('members', () => {
     const alone = { ...deaf, clusterId: undefined };
     expect(collectFindings('member-down', [alone])).toEqual([]);
     const { members } = createMonitor({ windowSeconds: 60 }).push(alone);
-    expect(members.map(({ health }) => health)).toEqual(['ok', 'ok', 'ok']);
+    expect(members.map(({ health }) => health)).toEqual(['ok', 'ok', 'NOAPI']);
   });
   test('a down learner is a warning, distinct from one that never started', () => {
     expect(

@@ -48,10 +48,15 @@ describe('linearizable-read', () => {
     expect(events.filter(({ kind, text }) => kind === 'OK' && text.includes('linearizable'))).toEqual([]);
     expect(alerts.find(({ check }) => check === 'linearizable-read')?.clearedAt).toBeUndefined();
   });
-  test('does not pass before the first read', () =>
-    expect(listUnmeasuredFor('linearizable-read', read(undefined))).toContainEqual(
+  test('does not pass before the first read', () => {
+    const samples = read(undefined).map((sample) => ({
+      ...sample,
+      members: sample.members.map((member) => (member.name === 'b' ? { ...member, linearizable: undefined } : member)),
+    }));
+    expect(listUnmeasuredFor('linearizable-read', samples)).toContainEqual(
       expect.objectContaining({ subjectName: 'b', text: 'not queried yet' }),
-    ));
+    );
+  });
 });
 
 describe('write-load', () => {

@@ -119,8 +119,8 @@ describe('b is not approved', () => {
   const drained = simulateReboots(40, { b: { cordoned: 10, drained: 12 } });
 
   test.each<[string, (member: MemberSample, second: number) => Partial<MemberSample>]>([
-    ['no proof yet that c reaches the leader', () => ({ linearizable: { at: toWallMs(20), seconds: 0.002 } })],
-    ['reads through c do not complete', () => ({ isReadOverdue: true })],
+    ['c has not served a read yet', () => ({ linearizable: { at: toWallMs(20), seconds: 0.002 } })],
+    ['c does not serve reads in time', () => ({ isReadOverdue: true })],
     ['c does not serve its metrics in time', (_, second) => (second < 30 ? {} : withoutPage('response-timeout'))],
     [
       'c is starved of CPU',
