@@ -39,7 +39,7 @@ test('a compaction that etcd accepted counts as done even if the wait was interr
   expect({ code, stdout: stdout.replaceAll(/\s+/g, ' ') }).toMatchObject({
     code: 130,
     stdout: expect.stringMatching(
-      / frees it\. STOPPED compact: cancelled; compacted to .*; m1, m2 and m3 could still be removing old revisions $/,
+      / frees it\. \S+ after m\d is the leader.* STOPPED compact: cancelled; compacted to .*; m1, m2 and m3 could still be removing old revisions $/,
     ),
   });
 });

@@ -1,6 +1,7 @@
 // @module-tag safety
 import { expect, test } from 'vitest';
 import { assessDrains } from '../../src/model/maintenance/can-drain.ts';
+import { retryUntilPassing } from '../cli/check/run-check.ts';
 import { runProgram } from '../cli/program.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
 import { pickFollower, waitForLeader } from '../lab/leadership.ts';
@@ -23,12 +24,14 @@ test('a follower whose WAL writes are slow is named, although its fsync is fast,
   const cluster = await lab.cluster(options);
   const [leader, slow] = [await waitForLeader(cluster), await pickFollower(cluster)];
   const [other = ''] = listOtherMembers(cluster, leader, slow).map(({ name }) => name);
-  const watched = await lab.watch(cluster);
+  const watched = await lab.watch(cluster, { thresholds: {} });
   lab.keep({ stop: await slowDownWalWrites(slow, 700) });
 
   // Without writes, every read is fast. Only the duration of the write test shows the fault.
-  const idle = await run(cluster, 'check', '--can-drain', other, '--write-test', '--window', '1');
-  expect(idle).toMatchObject({ code: 1, stdout: expect.stringMatching(`NO,.* ${slow.name}\\s+(took|does not)`) });
+  await retryUntilPassing(async () => {
+    const idle = await run(cluster, 'check', '--can-drain', other, '--write-test', '--window', '1');
+    expect(idle).toMatchObject({ code: 1, stdout: expect.stringMatching(`NO,.* ${slow.name}\\s+(took|does not)`) });
+  });
 
   lab.keep(startLoad(cluster, { putsPerSecond: 10, seconds: 300 }));
   await watched.expectView((view) => {

@@ -87,7 +87,7 @@ export function createDrainCheck(name: string, { wait, writeTest, output }: Drai
     return unproven;
   };
 
-  /** Without `--wait`, sampling goes on only while it can turn an unknown into an answer. */
+  /** Without `--wait`, sampling goes on only while it can give a firmer answer. */
   function canLearnMore(view: ClusterView): boolean {
     firstAt ??= view.at;
     const drains = assess(view);
@@ -97,7 +97,14 @@ export function createDrainCheck(name: string, { wait, writeTest, output }: Drai
     if (lacksUptime && drains.some(({ answer }) => answer === 'wait')) return true;
     if (drains.some(({ blockers }) => blockers[0]?.id === 'round-trips')) return true;
     const isEarly = view.at - firstAt < timings.idleClusterSeconds * 1000 || (probe !== undefined && probeCount === 1);
-    return isEarly && drains.some(({ answer, isTransient }) => answer === 'unknown' && isTransient);
+    // The next reads show whether a late one was chance or a fault.
+    const hasLateRead = view.members.some(({ reads }) => reads === 'late');
+    return (
+      isEarly &&
+      drains.some(
+        ({ answer, isTransient }) => (answer === 'unknown' && isTransient) || (answer === 'wait' && hasLateRead),
+      )
+    );
   }
 
   /** Prints each new reason on stderr, and repeats it with the current figures. */
