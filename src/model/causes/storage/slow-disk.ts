@@ -73,7 +73,7 @@ function explainSlowDisk(context: CauseContext, member: MemberView, measured: re
     others && 'the load (the other members keep up)',
   ].filter((text) => text !== undefined);
   const isLeader = member.role === 'leader';
-  const successor = isLeader && !hasNormalFsync(member) ? pickHealthySuccessor(context.view) : undefined;
+  const successor = isLeader && isOverThreshold(member, 'walFsyncP99') ? pickHealthySuccessor(context.view) : undefined;
   const confidence = rateConfidence(member, slowFsync, slowCommit);
   const hog = describeDiskHog(context, [member]);
   return {
