@@ -118,7 +118,7 @@ function describeFinalState(view: ClusterView): string {
   const { members, leader } = view;
   if (members.every(({ access }) => access === 'down')) return 'all members are unreachable';
   const problems = members.flatMap((member) => {
-    const text = findVoterProblem(member)?.text ?? (member.reads === 'late' && 'is late with a read');
+    const text = findVoterProblem(member)?.text ?? (member.reads === 'late' && 'did not serve the last read in time');
     return text ? `${member.label} ${text}` : [];
   });
   const noLeader = hasNoLeader(view) ? 'there is no leader' : 'the leader is unknown';

@@ -96,7 +96,7 @@ const healthRules: readonly HealthRule[] = [
     label: 'STALLED',
     level: 'critical',
     matches: (facts) => hasIssue(facts, 'not-serving'),
-    text: () => 'stores entries and votes, but its clients wait',
+    text: () => 'replicates entries, but its clients wait',
   },
   { label: 'SLOW', level: 'warning', matches: isSlow },
   { label: 'LAG', level: 'warning', matches: isAnyBreached('raftIndexLag', 'applyBacklog') },

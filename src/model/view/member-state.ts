@@ -26,7 +26,7 @@ export const memberIssues = [
   'stalled',
   'cut-off',
   'no-leader',
-  // It stores entries and votes, but its clients wait. The term that it reports is that of its last applied entry.
+  // It still replicates and votes, but its clients wait. The term that it reports is that of its last applied entry.
   'not-serving',
   'old-term',
   'slow',

@@ -27,7 +27,7 @@ export function assessService(facts: Facts): ServiceState {
   return reads === 'work' ? 'works' : 'writes';
 }
 
-/** Reads work if a member has served one, however slowly, and no other that should have is still in doubt. */
+/** Reads work if a member has served one, however slowly, and no other voter's read is still waiting. */
 export function assessReads({ members, leader }: Pick<Facts, 'members' | 'leader'>): 'work' | 'fail' | 'unknown' {
   const readers = members.filter((member) => !hasIssue(member, 'defragmenting') && !hasIssue(member, 'not-serving'));
   const served = readers.filter(({ sample }) => hasCompletedRead(sample, leader.since));

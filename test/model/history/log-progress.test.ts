@@ -25,26 +25,13 @@ describe('a commit stall on the leader', () => {
     });
   };
   const no = undefined;
+  const noStall = Array(6).fill(no);
   const waiting = (count: number, pending = 1) => Array.from({ length: count }, () => [7, pending] as const);
 
   test('is reported when new proposals wait three seconds without progress', () => {
     expect(listStallStarts([[7, 0], ...waiting(2), ...waiting(3, 2)])).toEqual([no, no, no, no, 1, 1]);
-    expect(listStallStarts([7, 8, 9, 10, 11, 12].map((index) => [index, index] as const))).toEqual([
-      no,
-      no,
-      no,
-      no,
-      no,
-      no,
-    ]);
-    expect(listStallStarts([1, 0, 1, 0, 1, 0].map((pending) => [7, pending] as const))).toEqual([
-      no,
-      no,
-      no,
-      no,
-      no,
-      no,
-    ]);
+    expect(listStallStarts([7, 8, 9, 10, 11, 12].map((index) => [index, index] as const))).toEqual(noStall);
+    expect(listStallStarts([1, 0, 1, 0, 1, 0].map((pending) => [7, pending] as const))).toEqual(noStall);
   });
 
   test('lasts until the next commit, even if clients give up or the leader is unresponsive', () => {

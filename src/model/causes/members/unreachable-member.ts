@@ -138,7 +138,7 @@ const wordings: Readonly<Record<ConclusionId, (given: Case) => Wording>> = {
     state: 'is not responding, although its host is up',
     isGuess: true,
     proof:
-      'it is possibly defragmenting, as RKE2 and K3s do at every start. A hung disk or a snapshot that it installs looks the same',
+      'it is possibly defragmenting, as RKE2 and K3s do at every start. It could also have a hung disk or be installing a snapshot',
     steps: [
       witnesses.isLocal ? context.commands.logs(member) : checkOnHost(member),
       `If it is defragmenting, wait: that takes ${describeDefragDuration(context.view)}`,
