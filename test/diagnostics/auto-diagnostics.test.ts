@@ -8,7 +8,7 @@ import type { FetchKeys } from '../../src/diagnostics/keyspace/find-groups.ts';
 import type { ClusterSample, MemberSample } from '../../src/model/sample/sample.ts';
 import { makeDataDirectory } from '../inspect/data-directory.ts';
 import { makeView } from '../model/causes/views.ts';
-import { makeMember, makeMetricSet } from '../model/samples.ts';
+import { makeMember } from '../model/samples.ts';
 import { toStepTexts } from '../model/steps.ts';
 import { makeTempDirectory } from './log-files.ts';
 
@@ -50,7 +50,7 @@ function createHost(log: string, walSecondsAgo = 600) {
     const [cause] = makeView(samples).causes;
     return { headline: cause?.headline, steps: toStepTexts(cause?.do), ...samples.at(-1)?.diagnostics };
   };
-  return { poll, root, countSearches: () => searches };
+  return { poll, root, samples, countSearches: () => searches };
 }
 
 describe('the exit reason', () => {
@@ -125,21 +125,12 @@ describe('the exit reason', () => {
   });
 });
 
-test('keeps the latest 20 disk stalls since the member started', async () => {
-  const log = Array.from({ length: 30 }, (_, at) =>
-    makeLine(300 - 10 * at, 'warn', 'slow fdatasync', { took: `${at}s` }),
-  );
-  const readStalls = async (uptimeSeconds: number) => {
-    const set = makeMetricSet({
-      process_start_time_seconds: Date.now() / 1000 - uptimeSeconds,
-      'etcd_disk_wal_fsync_duration_seconds_bucket{le="1.024"}': 5,
-      'etcd_disk_wal_fsync_duration_seconds_bucket{le="+Inf"}': 7,
-    });
-    const metrics = { from: '', seconds: 0, bytes: 0, mono: 0, set };
-    return (await createHost(log.join('')).poll(makeCluster({ ...local, metrics }))).diskStalls;
-  };
-  expect(await readStalls(29)).toMatchObject([{ memberId: 'abc', seconds: 28 }, { seconds: 29 }]);
-  expect(await readStalls(999)).toHaveLength(20);
+test('one sample has the past, with the reason why the WAL is not part of it', async () => {
+  const host = createHost(makeLine(300, 'warn', 'slow fdatasync', { took: '8s' }));
+  await host.poll(makeCluster(local));
+  expect(host.samples.flatMap(({ diagnostics }) => diagnostics?.past ?? [])).toMatchObject([
+    { memberId: 'abc', log: { events: [{ kind: 'slow-fsync', seconds: 8 }] }, walProblem: 'it was not opened' },
+  ]);
 });
 
 test('the keyspace sample finds the largest resource by bytes, and reads no Secret', async () => {

@@ -106,7 +106,9 @@ describe('the journal', skipFor(isolationSkipReason), () => {
     await shell(`mkdir -p ${directory}; echo 'listen-client-urls: ${endpoint}' > ${directory}/config`);
     onTestFinished(async () => void (await shell(`rm ${directory}/config`)));
     const message = 'this server is not a member of the etcd cluster. Found [a=192.0.2.1], expect: a=192.0.2.2';
-    await shell(`systemd-run --unit rke2-server -p SyslogIdentifier=rke2 sh -c 'echo "${message}"; sleep 600'`);
+    // Without a description, systemd's own line would quote the message too.
+    const unit = '--unit rke2-server --description RKE2 -p SyslogIdentifier=rke2';
+    await shell(`systemd-run ${unit} sh -c 'echo "${message}"; sleep 600'`);
     await untilJournalHas('rke2-server', `]: ${message}`);
     const [result] = JSON.parse(await shell('etcdoc diagnose logs --window 0.5 -o json')).results;
     expect(result.data.kinds).toContainEqual(expect.objectContaining({ id: 'not-a-member', program: 'RKE2' }));

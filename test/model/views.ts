@@ -142,6 +142,7 @@ export function makeClusterView(memberViews: readonly MemberView[], overrides: P
     at: viewTimeMs,
     intervalSeconds: 2,
     windowSeconds: 60,
+    watchedSeconds: 3600,
     historySeconds: 240,
     clusterId: '9c1f2b71d04ae3f5',
     freshness: { state: reachable.length === members.length ? 'complete' : 'partial', completeAt: viewTimeMs },

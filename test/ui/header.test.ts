@@ -91,7 +91,8 @@ describe('line 2', () => {
   });
 
   test.each([
-    [{ coveredSeconds: 20 }, '(<1m): 0'],
+    [{ coveredSeconds: 20 }, '(20s): 0'],
+    [{ coveredSeconds: 0 }, '(0s): -'],
     [{ coveredSeconds: 750, changes: 2 }, '(12m): 2'],
     [{ spans: [] }, '(1h): -'],
   ])('claims no more than etcdoc has seen: %j', (leader, expected) => {

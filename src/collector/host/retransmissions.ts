@@ -26,6 +26,7 @@ export function createRetransmissionCounter(read = readSocketStatistics) {
   let previous: Connections | undefined;
   let stalled = new Set<string>();
   let remainingReads = 0;
+  let isFirst = true;
   let allowance = budget.reads;
 
   /** A connection that a firewall blocks retransmits too, but gets no acknowledgement for a whole interval. */
@@ -48,6 +49,13 @@ export function createRetransmissionCounter(read = readSocketStatistics) {
     const remote = sample.members.filter((member) => !isOnThisHost(member));
     if (local && allowance >= readsPerMeasurement && remote.some((member) => isLate(member, local, sample)))
       remainingReads = readsPerMeasurement;
+    if (isFirst && local && remote.length > 0) {
+      // A steady loss is measured from the start, without a late response. The first sample does not wait for that.
+      isFirst = false;
+      remainingReads = readsPerMeasurement - 1;
+      void read(sample.members).then((output) => output && listIncreases(parseSocketStatistics(output)));
+      return sample;
+    }
     if (remainingReads === 0) {
       previous = undefined;
       return sample;

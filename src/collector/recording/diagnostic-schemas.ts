@@ -27,8 +27,17 @@ import {
   type UnfinishedStart,
   type WarningFinding,
 } from '../../model/sample/log-sample.ts';
+import {
+  type LogEvent,
+  type LogPast,
+  logEventKinds,
+  type PastSample,
+  type WalEvent,
+  type WalPast,
+  walEventKinds,
+} from '../../model/sample/past-sample.ts';
 import { type FieldSchemas, zNumber, zSeconds, zText, zTime, zUnsigned } from './field-schemas.ts';
-import { unusualStartSchema } from './section-schemas.ts';
+import { unusualStartSchema, writesSchema } from './section-schemas.ts';
 
 // Schemas for the results of the automatic diagnostics.
 
@@ -172,7 +181,42 @@ const complaint = z.object({
 
 const emptyStart = z.object({ at: zTime, dataDir: zText } satisfies FieldSchemas<EmptyStart>);
 
+const walEvent = z.object({
+  kind: z.enum(walEventKinds),
+  at: zTime,
+  term: zUnsigned.int().optional(),
+  memberId: zText.optional(),
+  node: zText.optional(),
+} satisfies FieldSchemas<WalEvent>);
+
+const logEvent = z.object({
+  kind: z.enum(logEventKinds),
+  at: zTime,
+  memberId: zText.optional(),
+  term: zUnsigned.int().optional(),
+  seconds: zSeconds.optional(),
+} satisfies FieldSchemas<LogEvent>);
+
+const maxPastItems = 2000;
+
+const wal = z.object({
+  ticks: z.array(z.tuple([zTime, zUnsigned, zUnsigned])).max(maxPastItems),
+  events: z.array(walEvent).max(maxPastItems),
+  writers: z.array(writesSchema.extend({ at: zTime })).max(100),
+} satisfies FieldSchemas<WalPast>);
+
+const past = z.object({
+  memberId: zText.optional(),
+  wal: wal.optional(),
+  log: z
+    .object({ from: zTime, events: z.array(logEvent).max(maxPastItems) } satisfies FieldSchemas<LogPast>)
+    .optional(),
+  walProblem: zText.optional(),
+  logProblem: zText.optional(),
+} satisfies FieldSchemas<PastSample>);
+
 export const autoDiagnosticsSchema = z.object({
+  past: past.optional(),
   diskStalls: z.array(stall).optional(),
   exits: z.array(exit).optional(),
   warnings: z.array(warning).optional(),

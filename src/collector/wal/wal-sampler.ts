@@ -147,9 +147,9 @@ export function createWalSampler(location: DataLocation, skipNodes = false, isSe
 }
 
 /** Picks one entry of each stride to stand for all of them. The pick is random, because clients can write in turns. */
-function* generateWeights(): Generator<number, never> {
+export function* generateWeights(picksPerStride = entriesPerStride): Generator<number, never> {
   for (let picked = 0; ; picked += 1) {
-    const stride = 2 ** Math.floor(picked / entriesPerStride);
+    const stride = 2 ** Math.floor(picked / picksPerStride);
     const pick = Math.floor(Math.random() * stride);
     for (let position = 0; position < stride; position += 1) yield position === pick ? stride : 0;
   }

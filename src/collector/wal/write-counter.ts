@@ -33,9 +33,9 @@ type WriterTotals = Count & {
 type ParsedKey = { readonly key: string; readonly scope: KeyScope };
 type Count = { puts: number; deletes: number; bytes: number };
 
-/** Observes the writes in the WAL. A value is valid only during the call. */
+/** Observes the writes in the WAL. A value is valid only during the call. `changedAt` is in epoch seconds. */
 export type WalListener = {
-  readonly onWrite: (key: string, scope: KeyScope, write: KeyWrite) => void;
+  readonly onWrite: (key: string, scope: KeyScope, write: KeyWrite, changedAt?: number) => void;
   /** Called when some writes were not reported. */
   readonly onMissed: () => void;
 };
@@ -87,9 +87,10 @@ export function createWriteCounter(skipNodes = false, isServerName?: IsServerNam
     const { key, scope } = parseCached(formatKey(write.key));
     // Otherwise etcdoc would be the main writer of a quiet cluster.
     if (isBookkeepingKey(key)) return;
-    const { writer, owner } = findAuthor(write, scope, user);
+    const { writer, owner, changedAt } = findAuthor(write, scope, user);
     if (scope.resource === 'nodes' && !skipNodes) addNode(key, write);
-    listener?.onWrite(key, scope, write);
+    listener?.onWrite(key, scope, write, changedAt);
+    if (weight === 0) return;
     if (rows.size >= maxTracked.writers) shrinkRows(maxTracked.writers / 2);
     const row = getRow(scope, writer, owner);
     const bytes = weight * write.bytes;
@@ -106,7 +107,7 @@ export function createWriteCounter(skipNodes = false, isServerName?: IsServerNam
   };
 
   return {
-    /** In a sample, the request stands for `weight` requests. */
+    /** In a sample, the request stands for `weight` requests. With 0, only the listener sees it. */
     add: ({ writes, user }: RaftRequest, listener?: WalListener, weight = 1) => {
       for (const write of writes) addWrite(write, user, listener, weight);
     },

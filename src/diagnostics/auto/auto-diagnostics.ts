@@ -3,13 +3,14 @@ import type { AutoDiagnostics } from '../../model/sample/auto-diagnostics.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
 import { getRemainingMs, hasTimeLeft, waitAtMost } from '../../system/deadline.ts';
 import { createLocalServers } from './local-servers.ts';
+import { watchPast } from './look-back.ts';
 import { type BackupWatch, watchBackups } from './watch-backups.ts';
 import { watchClientLogs } from './watch-clients.ts';
 import { watchDiskHog } from './watch-disk-hog.ts';
 import { watchHistory } from './watch-history.ts';
 import { watchKeyspace } from './watch-keyspace.ts';
 import { watchLocalData } from './watch-local-data.ts';
-import { watchExits, watchStalls } from './watch-log.ts';
+import { watchExits } from './watch-log.ts';
 import { watchProcesses } from './watch-processes.ts';
 import { watchSnapshotFiles } from './watch-snapshot-files.ts';
 import { watchWarnings } from './watch-warnings.ts';
@@ -30,17 +31,32 @@ export function createAutoDiagnostics(baseConnection: LocalConnection, waitMs = 
     watchProcesses(findServers, connection),
     watchClientLogs(findServers, connection),
     watchLocalData(findServers),
-    watchStalls(findServers),
+    watchPast(findServers, connection),
     watchKeyspace(connection),
     watchDiskHog(findServers),
     watchHistory(findServers, connection),
   ];
-  const running = new Map<Watcher, Promise<void>>();
   const closing = new AbortController();
   if (backups !== undefined) watchers.push(watchBackups(backups, connection, findServers, closing.signal));
   // Only the screen shows the snapshot files, so a command that waits for the watchers skips them.
   else if (waitMs === 0 && (distribution === 'rke2' || distribution === 'k3s'))
     watchers.push(watchSnapshotFiles(findServers));
+  return runWatchers(watchers, connection, waitMs, closing);
+}
+
+/** Only looks back, for a command that needs no other diagnostic. */
+export function createLookBack(baseConnection: LocalConnection, waitMs: number) {
+  const { connection, findServers } = createLocalServers(baseConnection);
+  return runWatchers([watchPast(findServers, connection)], connection, waitMs, new AbortController());
+}
+
+function runWatchers(
+  watchers: readonly Watcher[],
+  connection: LocalConnection,
+  waitMs: number,
+  closing: AbortController,
+) {
+  const running = new Map<Watcher, Promise<void>>();
   let isFirst = true;
 
   const run = async (watcher: Watcher, sample: ClusterSample) => {

@@ -5,7 +5,6 @@ import { findUnusualStart } from '../../collector/discovery/unusual-start.ts';
 import { listSegments, resolveWalDirectory } from '../../collector/wal/wal-files.ts';
 import { genericProfile, getDistributionProfile } from '../../model/commands/distributions.ts';
 import { findLoggedLoop } from '../../model/history/crash-loop.ts';
-import type { LoggedStall } from '../../model/sample/auto-diagnostics.ts';
 import type { ClientComplaint, LoggedExit, UnfinishedStart } from '../../model/sample/log-sample.ts';
 import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
@@ -20,7 +19,7 @@ import { rankCrashLine } from '../server-log/parse/crash.ts';
 import type { LogLine } from '../server-log/parse/log-entry.ts';
 import { clientExitPattern, managerFailedKind } from '../server-log/patterns/clients.ts';
 import { fatalErrors, fatalPattern } from '../server-log/patterns/fallbacks.ts';
-import { extractLoggedSeconds, matchLogPattern, pickAdvice } from '../server-log/patterns/match-pattern.ts';
+import { matchLogPattern, pickAdvice } from '../server-log/patterns/match-pattern.ts';
 import { startPattern } from '../server-log/patterns/server.ts';
 import { type LogReadResult, readServerLog, resolveLocalSince } from '../server-log/read.ts';
 import { parseSlowRequest } from '../server-log/slow-requests.ts';
@@ -28,7 +27,7 @@ import type { LocalServer } from './local-servers.ts';
 
 /** The exit reason can be followed by a dump of all goroutines. */
 const exitTail: LogTail = { bytes: 2 ** 20, lines: 5000 };
-const stallTail: LogTail = { bytes: 8 * 2 ** 20, lines: 20_000 };
+const bootstrapTail: LogTail = { bytes: 8 * 2 ** 20, lines: 20_000 };
 /** The files and log lines of one exit are written within this time. */
 const sameExitMs = 5000;
 
@@ -111,17 +110,6 @@ export async function fingerprintLog({ location }: LocalServer): Promise<LogFing
 
 export type LogFingerprint = { readonly files: string; readonly content: string };
 
-/** The "slow fdatasync" lines from `since` (wall ms) on. */
-export async function readStalls(server: LocalServer, since: number, signal: AbortSignal) {
-  const stalls: Omit<LoggedStall, 'memberId'>[] = [];
-  const onLine = (line: LogLine) => {
-    const pattern = matchLogPattern(line);
-    const seconds = pattern?.id === 'slow-fsync' ? extractLoggedSeconds(pattern, line) : undefined;
-    if (seconds !== undefined && line.at !== undefined) stalls.push({ at: line.at, seconds });
-  };
-  return (await scanLog(server, { since: { at: since }, tail: stallTail }, signal, onLine)) ? stalls : [];
-}
-
 /** A client retries every few seconds. The errors of a normal start end sooner than this. */
 const complaintMs = { minLength: 15_000, maxAge: 30_000 };
 
@@ -174,7 +162,7 @@ export async function readBootstrap({ location }: LocalServer, createdAt: number
     isJoin ||= fields['initial-cluster-state'] === 'existing';
   };
   // The host can have been off for days.
-  const log = { since: { at: createdAt - 30 * 86_400_000 }, tail: stallTail };
+  const log = { since: { at: createdAt - 30 * 86_400_000 }, tail: bootstrapTail };
   const isOwn = await scanLog({ location, memberId: undefined }, log, signal, onLine);
   // Debian's package starts etcd with the defaults, so a first install has to delete that data.
   const isInstall = announced.before.has(true) && !announced.before.has(false) && !announced.after.has(true);

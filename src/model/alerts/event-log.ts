@@ -7,11 +7,13 @@ import type { CordonedNode } from '../history/cordoned-nodes.ts';
 import { findLastRestart } from '../history/episodes.ts';
 import type { Moment } from '../history/moment.ts';
 import type { NodeMaintenance } from '../history/node-maintenance.ts';
+import type { ValueChange } from '../history/value-changes.ts';
 import { getUniqueLabel, hasOnlyTunnel, hasPlaceholderId, isLearner, isUnstarted } from '../sample/access.ts';
+import type { ReportedLeader } from '../sample/raft-status.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import type { Cause } from '../view/cause.ts';
 import type { Alert, EventEntry, NodeStep } from '../view/finding.ts';
-import { listLeaderChanges } from '../view/leadership.ts';
+import { type LeaderChange, listLeaderChanges } from '../view/leadership.ts';
 import { type AlertChange, describeResolvedAlert } from './alerts.ts';
 
 /** An alert that flaps more often than this is no longer logged. The alert list keeps counting. */
@@ -31,7 +33,7 @@ export function deriveEvents(
     ...tagEvents('notice', listNoticeEvents(sample, before)),
     ...(before ? tagEvents('membership', listMembershipEvents(sample, before)) : []),
     ...tagEvents('restart', listRestartEvents(moment)),
-    ...tagEvents('leader', listLeaderEvents(moment)),
+    ...listLeaderEvents(moment),
     ...tagEvents('node', [...listCordonEvents(moment), ...listStepEvents(moment)]),
     ...changes.flatMap((change) => toAlertEvent(sample, change, causes) ?? []),
   ];
@@ -119,17 +121,23 @@ function listLeaderEvents(moment: Moment): EventEntry[] {
   if (changes.at(-1)?.sampleNumber !== moment.sampleNumber) return [];
   const handover = listLeaderChanges(changes).at(-1);
   if (handover?.to.sampleNumber !== moment.sampleNumber) return [];
-  const gap = changes.find(
-    (change) => change.sampleNumber > handover.from.sampleNumber && change.value.state === 'none',
-  );
-  const gapText = gap ? ` after ${formatDuration((moment.at - gap.at) / 1000)} without a leader` : '';
-  const { from, to } = handover;
-  const names =
-    from.value.id === to.value.id ? `${to.value.name} re-elected` : `${from.value.name} -> ${to.value.name}`;
+  return [toLeaderEvent(handover, changes)];
+}
+
+/** The name of a leader from before the first sample can be unknown. */
+export function toLeaderEvent({ from, to }: LeaderChange, changes: readonly ValueChange<ReportedLeader>[]): EventEntry {
+  const gap = changes.slice(changes.indexOf(from), changes.indexOf(to)).find(({ value }) => value.state === 'none');
+  const gapText = gap ? ` after ${formatDuration((to.at - gap.at) / 1000)} without a leader` : '';
   const term = to.value.term === undefined ? '' : `, term ${to.value.term}`;
   // A change without a leaderless gap is normal during maintenance. Frequent changes raise an alert.
-  const text = `leader changed: ${names}${gapText}`;
-  return [{ at: moment.at, kind: gap ? 'WARN' : 'INFO', text: text + term, shorter: [text] }];
+  const text = `leader changed${nameLeaders(from.value.name, to.value.name, from.value.id === to.value.id)}${gapText}`;
+  return { at: to.at, kind: gap ? 'WARN' : 'INFO', category: 'leader', text: text + term, shorter: [text] };
+}
+
+function nameLeaders(from: string, to: string, isSame: boolean): string {
+  if (to === '') return '';
+  if (from === '') return `: ${to} elected`;
+  return isSame ? `: ${to} re-elected` : `: ${from} -> ${to}`;
 }
 
 function toAlertEvent(

@@ -10,6 +10,7 @@ import type { Episode } from './episodes.ts';
 import { createRenewalTracker, type LeaseRenewals } from './lease-renewals.ts';
 import { createLockTracker, type LockProgress } from './lock-progress.ts';
 import { createMaintenanceTracker, type NodeMaintenance } from './node-maintenance.ts';
+import { derivePast, type Past } from './past/past.ts';
 import { createQuorumTracker, type QuorumProof } from './quorum-proof.ts';
 import { createResetDetector } from './restart-detector.ts';
 import { createRollbackDetector, type Rollback } from './rollback.ts';
@@ -36,6 +37,8 @@ export type ClusterValues = {
   readonly maintenances: readonly NodeMaintenance[];
   /** The progress of the last prepared lock. */
   readonly lock: LockProgress | undefined;
+  /** Has one change, in the sample that brings the facts. */
+  readonly past: Past;
 };
 
 export type MemberValues = {
@@ -70,6 +73,7 @@ export function createClusterChanges(): ClusterChanges {
     cordoned: createValueChanges(),
     maintenances: createValueChanges(),
     lock: createValueChanges(),
+    past: createValueChanges(),
   };
   const trackQuorum = createQuorumTracker();
   const detectCommitStall = createCommitStallDetector();
@@ -79,10 +83,27 @@ export function createClusterChanges(): ClusterChanges {
   const trackMaintenance = createMaintenanceTracker();
   const trackLock = createLockTracker();
   const members = new Map<string, ReturnType<typeof createMemberChanges>>();
+  let first: SampleTime | undefined;
+  let past: Past | undefined;
+
+  /** The facts of a later run in the same recording are left out, because earlier samples cover part of their time. */
+  function addPast(time: SampleTime, sample: ClusterSample): void {
+    const facts = sample.diagnostics?.past;
+    if (facts === undefined || first === undefined) return;
+    past = derivePast(facts, sample, first);
+    first = undefined;
+    cluster.past.record(time, past);
+    cluster.leader.prepend(time.sampleNumber, past.leaders);
+    cluster.writes.prepend(time.sampleNumber, past.writes);
+  }
+
   return {
     cluster,
     member: (id) => members.get(id),
     record(time, sample, gapFrom) {
+      if (time.sampleNumber === 0) first = { sampleNumber: 0, at: time.at, mono: time.mono };
+      if (gapFrom !== undefined) first = undefined;
+      addPast(time, sample);
       cluster.leader.record(time, findReportedLeader(sample));
       const quorum = trackQuorum(sample, gapFrom !== undefined);
       cluster.quorumProof.record(time, quorum);
@@ -107,7 +128,7 @@ export function createClusterChanges(): ClusterChanges {
         members.delete(member.id);
         members.set(member.id, changes);
         changes.divergence.record(time, divergence.get(member.id));
-        episodes.set(member.id, changes.record(time, sample, member, gapFrom !== undefined));
+        episodes.set(member.id, changes.record(time, sample, member, gapFrom !== undefined, past));
       }
       cluster.maintenances.record(time, trackMaintenance(sample, { cordoned, episodes }));
       cluster.lock.record(time, trackLock(sample, episodes));
@@ -126,6 +147,7 @@ function createMemberChanges() {
   const trackRenewals = createRenewalTracker();
   const reset = createValueChanges<number>();
   const detectReset = createResetDetector();
+  let last: { readonly list?: readonly Episode[]; readonly read?: readonly Episode[] | undefined } = {};
   return {
     access,
     episodes,
@@ -133,13 +155,16 @@ function createMemberChanges() {
     renewals,
     reset,
     divergence: createValueChanges<Divergence | undefined>(),
-    record(time: SampleTime, sample: ClusterSample, member: MemberSample, followsGap: boolean): readonly Episode[] {
+    /** Returns the watched episodes. */
+    record(time: SampleTime, sample: ClusterSample, member: MemberSample, followsGap: boolean, past?: Past) {
       access.record(time, getAccess(member));
       renewals.record(time, trackRenewals(sample, member));
       const lastBeforeReset = detectReset(time.sampleNumber, sample, member);
       if (lastBeforeReset !== undefined) reset.record(time, lastBeforeReset.sampleNumber);
       const list = trackEpisodes(time, sample, member);
-      episodes.record(time, list);
+      const read = past?.episodes.get(member.id);
+      if (list !== last.list || read !== last.read) episodes.record(time, read?.length ? [...read, ...list] : list);
+      last = { list, read };
       unseenRestart.record(time, trackUnseenRestart(time, { member, episodes: list, followsGap }));
       return list;
     },

@@ -1,3 +1,4 @@
+import { shiftPast } from '../sample/past-sample.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 
 export type TimedSample = {
@@ -75,7 +76,9 @@ export function shiftSampleClock(sample: ClusterSample, ms: number): ClusterSamp
     const clock = { ...metrics.clock, offsetSeconds: metrics.clock.offsetSeconds - ms / 1000 };
     return { ...member, metrics: { ...metrics, clock } };
   });
-  return { ...shifted, at: sample.at + ms, members };
+  const { diagnostics } = sample;
+  const past = diagnostics?.past && { diagnostics: { ...diagnostics, past: shiftPast(diagnostics.past, ms) } };
+  return { ...shifted, at: sample.at + ms, members, ...past };
 }
 
 const timeFields = [

@@ -1,6 +1,7 @@
 import { timings } from '../core/timings.ts';
 import { type AbsenceKind, downKinds } from '../sample/absence.ts';
 import type { LoggedRun } from '../sample/log-sample.ts';
+import type { PastSource } from './past/evidence.ts';
 import type { RestartOutcome } from './restart-detector.ts';
 import type { SampleTime, ValueChange } from './value-changes.ts';
 
@@ -21,10 +22,12 @@ export type Episode = {
   /** A process can start and exit several times before it serves clients again. */
   readonly exits: readonly MemberExit[];
   readonly restarts: readonly MemberRestart[];
+  /** Set if the episode was over before the first sample. */
+  readonly source?: PastSource | undefined;
 };
 
-/** The evidence that the process ran is its responses, or its peers' connections. */
-export type MemberExit = LoggedRun & { readonly evidence: 'responses' | 'peers' };
+/** The evidence that the process ran is its responses, its peers' connections, or a log or WAL. */
+export type MemberExit = LoggedRun & { readonly evidence: 'responses' | 'peers' | 'files' };
 
 /** The sample that proved a new process. */
 export type MemberRestart = SampleTime & {

@@ -2,6 +2,7 @@ import { listSeries, type MetricSet } from '../sample/metric-set.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { sumSeries } from '../sample/series-index.ts';
 import { findLastRestart, isLasting, listEpisodes } from './episodes.ts';
+import { getElectionTime } from './link-evidence.ts';
 import type { Moment } from './moment.ts';
 import { getStartTime } from './process-start.ts';
 
@@ -13,9 +14,8 @@ export type LeaderLosses = { readonly count: number; readonly seconds: number };
 
 /** Counts the losses in the last `seconds`, under the current leader and term. */
 export function countRecentLeaderLosses(moment: Moment, id: string, seconds: number): LeaderLosses {
-  const leaders = moment.changes('leader');
   // A page that was read during an election may not have counted its leader yet.
-  const electedMono = leaders.length > 1 ? (leaders.at(-1)?.mono ?? 0) + 1000 : Number.NEGATIVE_INFINITY;
+  const electedMono = getElectionTime(moment) + 1000;
   const from = Math.max(electedMono, findLastRestart(moment, id)?.mono ?? electedMono);
   const past = moment.past(Math.min(seconds, (moment.mono - from) / 1000));
   const current = moment.member(id)?.metrics?.set;

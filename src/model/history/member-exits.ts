@@ -49,7 +49,7 @@ export const findLoopInLog = ({ sample, at }: Moment, id: string): LoggedLoop | 
 /** The peers' counters show exits before the first sample. They lack timestamps, so a new start is needed too. */
 function wasLoopingBefore(moment: Moment, id: string, exits: readonly MemberExit[]): boolean {
   const { oldest } = moment;
-  const [first] = listEpisodes(moment, id);
+  const first = listEpisodes(moment, id).find(({ source }) => source === undefined);
   const wasDown = first !== undefined && first.lastSeenAt === undefined;
   if (wasDown && exits.at(-1)?.evidence === 'peers') return findFrequentDisconnects(moment.sample, id) !== undefined;
   const hasStarted = wasDown

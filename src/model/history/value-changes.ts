@@ -10,6 +10,8 @@ export type ValueChanges<T> = {
   at(sampleNumber: number): ValueChange<T> | undefined;
   /** Changes up to sample `sampleNumber`, oldest first. */
   upTo(sampleNumber: number): readonly ValueChange<T>[];
+  /** Puts older changes first, for the samples from `sampleNumber` on. */
+  prepend(sampleNumber: number, older: readonly ValueChange<T>[]): void;
   /** Replaces every value, oldest first. */
   rewrite(map: (value: T) => T): void;
   /** Drops the changes that no sample from `sampleNumber` on needs. */
@@ -21,6 +23,8 @@ const evictionBatch = 256;
 export function createValueChanges<T>(isEqual = (a: T, b: T) => a === b, maxChanges = 2000): ValueChanges<T> {
   const changes: ValueChange<T>[] = [];
   let previousAt: number | undefined;
+  /** What the samples before the last `prepend` see. */
+  let earlier = { until: 0, changes: [] as readonly ValueChange<T>[] };
   return {
     record({ sampleNumber, at, mono }, value) {
       const last = changes.at(-1);
@@ -32,8 +36,13 @@ export function createValueChanges<T>(isEqual = (a: T, b: T) => a === b, maxChan
     },
     at: (sampleNumber) => changes.findLast((change) => change.sampleNumber <= sampleNumber),
     upTo(sampleNumber) {
+      if (sampleNumber < earlier.until) return earlier.changes.filter((change) => change.sampleNumber <= sampleNumber);
       if ((changes[changes.length - 1]?.sampleNumber ?? 0) <= sampleNumber) return changes;
       return changes.slice(0, changes.findLastIndex((change) => change.sampleNumber <= sampleNumber) + 1);
+    },
+    prepend(sampleNumber, older) {
+      earlier = { until: sampleNumber, changes: [...changes] };
+      changes.unshift(...older);
     },
     rewrite(map) {
       for (const [index, change] of changes.entries()) changes[index] = { ...change, value: map(change.value) };

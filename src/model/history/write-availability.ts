@@ -51,3 +51,10 @@ export function sumWriteOutage(changes: WritesChanges, fromAt: number, toAt: num
 
 export const isDefragmenting = ({ metrics }: Pick<MemberSample, 'metrics'>): boolean =>
   metrics !== undefined && (sumSeries(metrics.set, 'etcd_disk_defrag_inflight') ?? 0) > 0;
+
+/** The change that began the current state. Undefined if no other state is known, watched or read. */
+export function findLastWritesChange(moment: WithChanges): ValueChange<WritesState> | undefined {
+  const changes = moment.changes('writes');
+  const index = changes.findLastIndex(({ value }) => value !== changes.at(-1)?.value);
+  return index < 0 ? undefined : changes[index + 1];
+}

@@ -4,7 +4,7 @@ import { getScrapeTime, hasRestartedBetween } from '../history/process-start.ts'
 import { hasResponded } from '../sample/access.ts';
 import type { ClusterSample } from '../sample/sample.ts';
 import { sumSeries } from '../sample/series-index.ts';
-import { roundTripFamily } from './evaluate-round-trip.ts';
+import { roundTripFamily } from './first-round-trip.ts';
 import { addBuckets } from './quantile.ts';
 
 /** The observations of a member's histogram over a window, and how many seconds of it the pages cover. */

@@ -138,10 +138,10 @@ function evaluateUntilFull(query: QueryOfKind<'untilFull'>, context: MetricConte
   if (inUse.value === undefined) return inUse;
   if (quota.value === undefined) return quota;
   const growth = getDataGrowth(context.moment, context.member.id);
-  if (growth.secondsLeft > 0) return stillCollecting(growth.secondsLeft);
   const forecast = forecastQuota(growth, inUse.value, quota.value);
-  if (forecast === undefined) return unknownValue('no-observations');
-  return { ...knownValue(forecast.seconds), windowSeconds: growth.historySeconds };
+  if (forecast === undefined)
+    return growth.secondsLeft > 0 ? stillCollecting(growth.secondsLeft) : unknownValue('no-observations');
+  return { ...knownValue(forecast.seconds), windowSeconds: forecast.rise?.seconds ?? growth.historySeconds };
 }
 
 function combine(

@@ -6,10 +6,9 @@ import type { LabelFilter, MetricSet } from '../sample/metric-set.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { sumSeries, toSumFamily } from '../sample/series-index.ts';
 import { type Evaluation, explainNoPage, type MetricContext, stillCollecting, unknownValue } from './evaluation.ts';
+import { estimateRoundTrip, roundTripFamily } from './first-round-trip.ts';
 import { findSilentPairs, type SilentPair } from './silent-links.ts';
 
-/** etcd smooths this RTT: each new probe has a weight of 1/8 (rafthttp/probing_status.go, xiang90/probing). */
-export const roundTripFamily = 'etcd_network_peer_round_trip_time_seconds';
 /** How often etcd records the RTT. Its two probers for a peer record at nearly the same time. */
 const periodSeconds = 30;
 const sameRecordMs = 15_000;
@@ -62,6 +61,8 @@ const toLinkKey = ({ id }: MemberSample, to: string): string => `${id} ${to}`;
 function computePeerRtt(id: string, context: MetricContext): Evaluation {
   if (isRoundTripOutdated(context.moment, context.member.id, id)) return unknownValue('no-observations');
   const [last, before] = getLastRecords(id, context);
+  const first = before || last?.hasFailedProbe ? undefined : estimateRoundTrip(context.moment, context.member, id);
+  if (first) return { value: first.seconds, confirmedValue: first.seconds, observations: first.observations };
   if (!last || last.hasFailedProbe || before?.hasFailedProbe) return stillCollecting(periodSeconds);
   const { seconds: value, observations } = last;
   if (!before) return { value, confirmedValue: 0, observations, ...stillCollecting(periodSeconds) };

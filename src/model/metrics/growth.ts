@@ -2,6 +2,7 @@ import { getOrCreate, memoizeRecent } from '../../util/collections.ts';
 import { sumBy } from '../../util/math.ts';
 import type { ColumnDefinition, Moment } from '../history/moment.ts';
 import { sumSeries } from '../sample/series-index.ts';
+import { measureEarlierWalRate, measureRise, type Rise } from './steady-rise.ts';
 
 const minHistorySeconds = 600;
 /** As in the etcd mixin's etcdExcessiveDatabaseGrowth. */
@@ -22,17 +23,26 @@ export type DataGrowth = {
   readonly margin?: number | undefined;
   /** Seconds until there is enough history; 0 when there is. */
   readonly secondsLeft: number;
+  /** The steady rise of the last minute or less. Its `seconds` include the time before the first sample. */
+  readonly rise?: Rise | undefined;
 };
 
 /** The seconds until a database reaches its quota, with lower and upper bounds. */
-type Forecast = { readonly seconds: number; readonly soonest: number; readonly latest: number };
+type Forecast = {
+  readonly seconds: number;
+  readonly soonest: number;
+  readonly latest: number;
+  readonly perSecond: number;
+  /** Set if the quota is so close that the current rise decides. */
+  readonly rise?: Rise | undefined;
+};
 
 /** Seconds from now (negative), and bytes in use. */
 type Point = { readonly seconds: number; readonly bytes: number };
 
 /** Measures the bytes in use, because a file with free pages takes new data without growing. */
 export const getDataGrowth = (moment: Moment, id: string): DataGrowth =>
-  getOrCreate(getCache(moment), id, () => measureGrowth(moment, id));
+  getOrCreate(getCache(moment), id, () => ({ ...measureGrowth(moment, id), rise: findRise(moment, id) }));
 
 /** Two metrics and a check request the same growth. */
 const getCache = memoizeRecent<Moment, Map<string, DataGrowth>>(() => new Map());
@@ -52,13 +62,49 @@ function measureGrowth(moment: Moment, id: string): DataGrowth {
   return { historySeconds, secondsLeft, perSecond: Math.min(slope, recentRate), margin };
 }
 
-/** Returns undefined if the growth is within its error margin, or if the quota is beyond the forecast horizon. */
+/** The longest window comes first. A compaction interrupts the rise, and a shorter window recovers sooner. */
+const riseWindows = [60, 30, 15];
+
+function findRise(moment: Moment, id: string): Rise | undefined {
+  const inUse = moment.column(inUseColumn, id);
+  for (const window of riseWindows) {
+    const rise = measureRise(moment, ({ sampleNumber }) => inUse.at(sampleNumber), window);
+    if (rise === undefined) continue;
+    // The database takes up to twice the bytes of a write, because its pages are not full.
+    const isEarlier = (seconds: number) => measureEarlierWalRate(moment, seconds) >= rise.perSecond / 3;
+    const earlierSeconds = rise.seconds < moment.historySeconds() ? undefined : riseWindows.find(isEarlier);
+    return earlierSeconds ? { ...rise, seconds: rise.seconds + earlierSeconds, isSingleStep: false } : rise;
+  }
+  return undefined;
+}
+
+/** Kubernetes keeps up to ten minutes of history, so a compaction can still end a rise that has longer to go. */
+export const maxImminentSeconds = 600;
+/** The history that such a forecast needs is in proportion to the time that is left. */
+const imminentFactor = 40;
+
+/** The current rise decides if the quota is minutes away, and otherwise the long trend. */
 export function forecastQuota(growth: DataGrowth, inUse: number, quota: number): Forecast | undefined {
+  const trend = forecastTrend(growth, inUse, quota);
+  const { rise } = growth;
+  if (rise === undefined || rise.isSingleStep) return trend;
+  const seconds = Math.max(0, quota - inUse) / rise.perSecond;
+  if (seconds > Math.min(maxImminentSeconds, imminentFactor * rise.seconds)) return trend;
+  return { seconds, soonest: seconds, latest: seconds, perSecond: rise.perSecond, rise };
+}
+
+/** Returns undefined if the growth is within its error margin, or if the quota is beyond the forecast horizon. */
+function forecastTrend(growth: DataGrowth, inUse: number, quota: number): Forecast | undefined {
   const { perSecond = 0, margin = 0, historySeconds } = growth;
   if (perSecond <= margin) return undefined;
   const free = Math.max(0, quota - inUse);
   if (free / perSecond >= horizonFactor * historySeconds) return undefined;
-  return { seconds: free / perSecond, soonest: free / (perSecond + margin), latest: free / (perSecond - margin) };
+  return {
+    seconds: free / perSecond,
+    soonest: free / (perSecond + margin),
+    latest: free / (perSecond - margin),
+    perSecond,
+  };
 }
 
 /** About `count` points, evenly spread over the last `seconds`, newest first. */

@@ -50,7 +50,7 @@ export function createTrends(customMetrics?: CustomMetrics) {
   const caches = new Map<string, TrendCache>();
 
   function getCache({ metric, memberId, peerId, secondsPerColumn, columns }: TrendRequest, moment: Moment | undefined) {
-    const key = `${moment?.clockShiftMs} ${metric} ${secondsPerColumn} ${memberId} ${peerId}`;
+    const key = `${moment?.clockShiftMs} ${moment?.changes('past').length} ${metric} ${secondsPerColumn} ${memberId} ${peerId}`;
     const cache = caches.get(key) ?? { finalColumns: new Map<number, FinalColumn>() };
     caches.delete(key);
     caches.set(key, cache);
@@ -78,7 +78,7 @@ export function createTrends(customMetrics?: CustomMetrics) {
 }
 
 function computeColumns(
-  { memberId, columns, secondsPerColumn, isClosed }: TrendRequest,
+  { metric, memberId, columns, secondsPerColumn, isClosed }: TrendRequest,
   query: MetricQuery,
   moment: Moment | undefined,
   windowSeconds: number,
@@ -87,6 +87,8 @@ function computeColumns(
   const width = secondsPerColumn * 1000;
   const current = Math.floor((moment?.at ?? 0) / width);
   const computed: Column[] = [];
+  // Of all metrics, only the write rate leaves a trace in the WAL.
+  const clock = metric === 'writesPerSecond' ? moment?.changes('past').at(-1)?.value.clock : undefined;
   let end = moment?.sampleNumber ?? -1;
   if (isClosed) end -= listMoments(current * width, end, moment).length;
   for (let index = isClosed ? current - 1 : current; computed.length < columns; index--) {
@@ -94,7 +96,9 @@ function computeColumns(
     if (column === undefined) {
       const moments = listMoments(index * width, end, moment);
       const start = moments[0]?.sampleNumber ?? end + 1;
-      column = { ...computeColumn(query, { memberId, moments, windowSeconds }), start };
+      const { value, failed } = computeColumn(query, { memberId, moments, windowSeconds });
+      const span = { from: index * width, to: (index + 1) * width };
+      column = { value: value ?? clock?.measureRates(span)?.writes, failed, start };
       if (index < current) cache.set(index, column);
     }
     computed.push(column);

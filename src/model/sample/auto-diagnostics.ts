@@ -1,10 +1,13 @@
 import type { BackupSample } from './backup-sample.ts';
 import type { ClientComplaint, EmptyStart, LoggedExit, LoggedWarning, UnfinishedStart } from './log-sample.ts';
 import type { UnusualStart } from './next-start.ts';
+import type { PastSample } from './past-sample.ts';
 
 /** Results of the diagnostics that etcdoc runs automatically. They stay in every sample while their incident lasts. */
 export type AutoDiagnostics = {
-  /** Multi-second fdatasync calls in the log of the local member, oldest first. */
+  /** Unlike the others, this is in only one sample. */
+  readonly past?: PastSample | undefined;
+  /** Only in recordings up to 0.18: the slow fdatasync calls that `past` now has, oldest first. */
   readonly diskStalls?: readonly LoggedStall[] | undefined;
   /** The last exit of each local etcd that is down or has just restarted. */
   readonly exits?: readonly LoggedExit[] | undefined;

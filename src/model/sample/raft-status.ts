@@ -9,7 +9,7 @@ export type ReportedLeader =
   | { readonly state: 'unknown' };
 
 /** Picks the leader with the highest term, because a partitioned old leader still reports itself. */
-export function findReportedLeader(sample: ClusterSample): ReportedLeader {
+export function findReportedLeader(sample: Pick<ClusterSample, 'members'>): ReportedLeader {
   let best: { id: string; term: bigint } | undefined;
   let hasResponse = false;
   for (const member of sample.members) {
@@ -43,7 +43,7 @@ export function isSameLeader(a: ReportedLeader, b: ReportedLeader): boolean {
   return a.id === b.id && a.name === b.name && (a.term === b.term || a.term === undefined || b.term === undefined);
 }
 
-function findLabel(sample: ClusterSample, id: string): string {
+function findLabel(sample: Pick<ClusterSample, 'members'>, id: string): string {
   return getUniqueLabel(sample.members, sample.members.find((member) => member.id === id) ?? { id, name: '' });
 }
 

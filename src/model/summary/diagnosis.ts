@@ -16,6 +16,7 @@ import type { MaintenanceSignal } from '../maintenance/signal.ts';
 import { deriveEndSignal, deriveMaintenanceStage } from '../maintenance/stage.ts';
 import { describeWorstVoter, findVoterProblem } from '../maintenance/voter-problems.ts';
 import { areMembersKnown, findLabelById, isReconnecting } from '../sample/access.ts';
+import { lookBackSeconds } from '../sample/past-sample.ts';
 import type { AnyChart } from '../view/cause.ts';
 import { partialViewText } from '../view/failed-discovery.ts';
 import type { Alert } from '../view/finding.ts';
@@ -25,6 +26,7 @@ import { isVoter } from '../view/quorum.ts';
 import { assessService } from '../view/service.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { type Problem, rankProblems } from './problems.ts';
+import { recapRecentPast } from './recent-past.ts';
 import { omitStanding } from './standing.ts';
 import type { Badge, StateDefinition } from './state-definition.ts';
 import { findClusterState, toBadge } from './states.ts';
@@ -72,12 +74,12 @@ function diagnose(view: ClusterView): Diagnosis {
   const base = { ...noProblem, notes };
   if (state === undefined) {
     const unused = view.causes.find(isUnusedCluster)?.headline;
-    const heading =
-      unused === undefined ? (summarizeEndedMaintenance(view) ?? describeHealthy(view)) : { headline: unused };
+    const ended = unused === undefined ? summarizeEndedMaintenance(view) : undefined;
+    const heading = unused === undefined ? (ended ?? describeHealthy(view)) : { headline: unused };
     return {
       ...base,
       badge: toBadge(view, state),
-      ...addAfterEffect(view, heading),
+      ...addRecentPast(view, heading, ended === undefined),
       effect: view.kubernetes ? needsNodeShell : '',
       notes: notes.filter((note) => note !== unused),
       goOn: signal,
@@ -86,7 +88,11 @@ function diagnose(view: ClusterView): Diagnosis {
   if (state.level !== 'ok') return { ...addFallbackReason(view, diagnoseProblems(view, state, notes)), goOn };
   const effect = [stage?.detail, describeEffect(state, view)].filter(Boolean).join(' ');
   const badge = toBadge(view, state);
-  const heading = addAfterEffect(view, { headline: stage?.headline ?? state.headline(view), brief: stage?.brief });
+  const heading = addRecentPast(
+    view,
+    { headline: stage?.headline ?? state.headline(view), brief: stage?.brief },
+    false,
+  );
   const others = rankProblems(view, undefined).filter(({ isStanding }) => isStanding);
   return { ...base, badge, ...heading, effect, goOn, others };
 }
@@ -101,27 +107,25 @@ function addFallbackReason({ fallbackReason, members }: ClusterView, diagnosis: 
   };
 }
 
-type Heading = Pick<Diagnosis, 'headline' | 'brief'>;
+type Heading = Pick<Diagnosis, 'headline' | 'brief' | 'short'> & {
+  /** The headline adds nothing to `brief` that the user must know. */
+  readonly isRoutine?: boolean;
+};
 
-/** Names the episode whose after-effects the alerts pane still lists, unless line 1 is about a node's reboot. */
-function addAfterEffect(view: ClusterView, heading: Heading): Heading {
-  const { findings, nodeSteps } = view;
-  const episode = describeRestarts(view) ?? findings.find(({ afterEffectOf }) => afterEffectOf)?.afterEffectOf;
-  if (episode === undefined || nodeSteps?.some(isMaintenanceOpen)) return heading;
+/**
+ * Adds what has failed recently, or else the disturbance whose after-effects the alerts pane still lists. Line 1 stays
+ * as it is during a node's reboot, and mentions only the last moments while it is about a maintenance.
+ */
+function addRecentPast(view: ClusterView, { isRoutine, ...heading }: Heading, isPlain: boolean): Heading {
+  if (view.nodeSteps?.some(isMaintenanceOpen)) return heading;
   const brief = heading.brief ?? trimPeriod(heading.headline);
-  return { headline: `${brief}; ${episode}.`, brief };
-}
-
-/** Names unplanned restarts, because a crash loop looks healthy between its first exits. */
-function describeRestarts({ findings, members, nodeSteps }: ClusterView): string | undefined {
-  const restarted = members.filter(
-    ({ id }) =>
-      findings.some(
-        ({ check, subject, value = 0 }) =>
-          check === 'member-restarted' && subject === id && value < timings.startSeconds,
-      ) && !nodeSteps?.some(({ memberId }) => memberId === id),
-  );
-  return restarted.length === 0 ? undefined : `${formatMembers(restarted)} just restarted`;
+  const recaps = recapRecentPast(view, isPlain ? lookBackSeconds : timings.startSeconds);
+  if (recaps.length > 0) {
+    const sentences = [isRoutine ? brief : trimPeriod(heading.headline), ...recaps];
+    return { headline: `${sentences.join('. ')}.`, brief: `${brief}. ${recaps[0]}`, short: brief };
+  }
+  const disturbance = view.findings.find(({ afterEffectOf }) => afterEffectOf)?.afterEffectOf;
+  return disturbance === undefined ? heading : { headline: `${brief}; ${disturbance}.`, brief };
 }
 
 /**
@@ -223,10 +227,14 @@ function describeHealthy(view: ClusterView): Heading {
     return { headline: `${brief}. Waiting for ${formatMembers(joining)} to join.`, brief };
   if (unread.length > 0) return { headline: `${brief}. Waiting for the metrics of ${formatMembers(unread)}.`, brief };
   // The nodes are not the member list, so the fault tolerance is unknown.
-  return { headline: `${brief}. ${kubernetes ? 'The metrics show no problem' : describeTolerance(view)}.`, brief };
+  if (kubernetes) return { headline: `${brief}. The metrics show no problem.`, brief, isRoutine: true };
+  const limit = describeLimit(view);
+  const tolerance = `Tolerates ${plural(view.quorum.canLose, '# failure')}`;
+  return { headline: `${brief}. ${limit ?? tolerance}.`, brief, isRoutine: limit === undefined };
 }
 
-function describeTolerance(view: ClusterView): string {
+/** Why the cluster cannot simply be said to tolerate a failure. */
+function describeLimit(view: ClusterView): string | undefined {
   const { members, quorum } = view;
   const down = members.filter(({ access }) => access === 'down');
   if (down.length > 0) return `Waiting for ${formatMembers(down)}`;
@@ -242,9 +250,7 @@ function describeTolerance(view: ClusterView): string {
   // The lock does not reduce the fault tolerance, and the line below the headline names its holder.
   const refusals = drains.map(({ blockers }) => blockers.find(({ id, answer }) => answer === 'no' && id !== 'lock'));
   const refusal = refusals.includes(undefined) ? undefined : refusals[0];
-  return refusal
-    ? `Not safe to take one down: ${refusal.brief ?? refusal.reason}`
-    : `Tolerates ${plural(quorum.canLose, '# failure')}`;
+  return refusal && `Not safe to take one down: ${refusal.brief ?? refusal.reason}`;
 }
 
 const formatMembers = (members: readonly MemberView[]): string =>

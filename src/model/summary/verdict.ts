@@ -37,6 +37,7 @@ export const needsMoreSamples = ({ members, leader, isLeaderWorking, commitsStal
   members.some(
     (member) =>
       member.mayHaveDiverged ||
+      member.hasUnconfirmedTrend ||
       (member.role === 'leader' &&
         member.sample.metrics !== undefined &&
         isLeaderWorking === false &&

@@ -40,13 +40,14 @@ export function describeAbsences(episodes: readonly NamedEpisode[]): readonly st
   const finished = episodes.filter(({ end }) => end !== undefined).toSorted((a, b) => getSeconds(b) - getSeconds(a));
   const longest = finished.filter((episode) => finished.find(({ name }) => name === episode.name) === episode);
   const formatLength = (episode: NamedEpisode): string => {
+    if (hasUnknownLength(episode)) return 'restarted';
     const duration = qualifyDuration(formatWholeSeconds(getSeconds(episode)), isPreexisting(episode));
     const times = finished.filter(({ name }) => name === episode.name).length;
-    return times > 1 ? `${times} times, up to ${duration}` : duration;
+    return times > 1 ? `down ${times} times, up to ${duration}` : `down ${duration}`;
   };
   return Array.from(Map.groupBy(longest, formatLength), ([length, group]) => {
     const names = group.map(({ name }) => name);
-    return `${listOrCount(names, 'members')} down ${length}`;
+    return `${listOrCount(names, 'members')} ${length}`;
   });
 }
 
@@ -60,6 +61,9 @@ export const haveEndedTogether = (episodes: readonly NamedEpisode[]): boolean =>
 const simultaneousMs = 5000;
 
 const isSimultaneous = (times: readonly number[]): boolean => Math.max(...times) - Math.min(...times) <= simultaneousMs;
+
+/** A start time or an announcement does not show when the member went down. */
+const hasUnknownLength = ({ source, start, end }: Episode): boolean => source !== undefined && start === end;
 
 const isPreexisting = ({ lastSeenAt }: Episode): boolean => lastSeenAt === undefined;
 

@@ -1,10 +1,12 @@
 import { getOrCreate } from '../../util/collections.ts';
 import { plural } from '../../util/format.ts';
 import { sumBy } from '../../util/math.ts';
+import { capitalize } from '../../util/strings.ts';
 import { findCauseDefinition } from '../causes/causes.ts';
 import { listForms, trimPeriod } from '../core/message.ts';
 import { timings } from '../core/timings.ts';
-import { findLastStart, formatRestartCount, wasGone } from '../history/episodes.ts';
+import { findLastStart, formatRestartCount, getEpisodeSeconds, isUnreached, wasGone } from '../history/episodes.ts';
+import { qualifyDuration } from '../history/streak.ts';
 import type { Finding } from '../view/finding.ts';
 import { getBestCaseMargin } from '../view/quorum.ts';
 import {
@@ -205,6 +207,18 @@ const includesAll = ({ names }: Downtime, { view }: TimelineTick): boolean =>
 const hasRestarted = ({ names, episodes }: Downtime): boolean =>
   names.size > 0 && new Set(episodes.flatMap(({ name, restarts }) => restarts.map(() => name))).size === names.size;
 
+/** Labels episodes that were over before the first sample. */
+export function describeEndedDowntime(
+  episodes: readonly (NamedEpisode & { readonly memberId: string })[],
+  pauseSeconds: number | undefined,
+  tick: TimelineTick,
+): EntryLabel | undefined {
+  const names = new Map(episodes.map(({ memberId, name }) => [memberId, name]));
+  const maxSeconds = Math.max(0, ...episodes.map((episode) => getEpisodeSeconds(episode, tick.view.at)));
+  const count = names.size === 1 ? episodes.length : 1;
+  return describeEnded({ ...createDowntime(false), names, episodes, count, maxSeconds, pauseSeconds }, tick);
+}
+
 function describeEnded(downtime: Downtime, tick: TimelineTick): EntryLabel | undefined {
   const { names, episodes, count, pauseSeconds } = downtime;
   if (names.size === 0) return undefined;
@@ -213,23 +227,39 @@ function describeEnded(downtime: Downtime, tick: TimelineTick): EntryLabel | und
   const lostQuorum = downtime.outages.some(({ cause }) => cause === 'quorum-lost');
   const writes = lostQuorum && !pauseSeconds ? 'writes stopped' : describeWritePause(pauseSeconds);
   const isStaggered = names.size > 1 && count === 1 && !(haveStartedTogether(episodes) && haveEndedTogether(episodes));
-  if (!isStaggered) return describeRecovered(downtime, subject, writes);
+  const opening = includesAll(downtime, tick) ? capitalize(subject) : subject;
+  if (!isStaggered) return describeRecovered(downtime, { subject, opening }, writes);
   // "m1 and m2 were down" would give both the duration of the whole entry.
   const short = hasRestarted(downtime) ? `${subject} restarted` : `downtime of ${subject}`;
-  return buildLabel(short, [version && `now ${version}`, ...describeAbsences(episodes), writes]);
+  const absences = describeAbsences(episodes).filter(() => episodes.some(({ start, end }) => start !== end));
+  const recap = { text: `${opening} ${hasRestarted(downtime) ? 'restarted' : 'were away until'}` };
+  return { ...buildLabel(short, [version && `now ${version}`, ...absences, writes]), recap };
 }
 
-function describeRecovered(downtime: Downtime, subject: string, writes: string | undefined): EntryLabel {
+/** `opening` is the subject at the start of a sentence. The name of a member keeps its case. */
+type Subject = { readonly subject: string; readonly opening: string };
+
+function describeRecovered(downtime: Downtime, { subject, opening }: Subject, writes: string | undefined): EntryLabel {
   const { names, episodes, count, maxSeconds } = downtime;
   const version = findLastStart(episodes)?.versions?.[1];
   const isRestart = hasRestarted(downtime);
-  const state = `${plural(names.size, 'was', 'were')} ${episodes.some(wasGone) ? 'down' : 'unresponsive'}`;
+  const state = `${plural(names.size, 'was', 'were')} ${nameState(episodes)}`;
   const times = names.size > 1 ? 1 : isRestart ? sumBy(episodes, ({ restarts }) => restarts.length) : count;
-  const short = `${subject} ${isRestart ? 'restarted' : state}${times > 1 ? ` ${formatRestartCount(times)} times` : ''}`;
+  const predicate = `${isRestart ? 'restarted' : state}${times > 1 ? ` ${formatRestartCount(times)} times` : ''}`;
+  const short = `${subject} ${predicate}`;
   const manner = names.size === 1 ? '' : count > 1 ? ' one by one' : ' at once';
   const duration =
     maxSeconds > 0 &&
     times <= count &&
     `${isRestart ? 'down' : 'lasted'} ${downtime.preexisting ? 'at least ' : count > 1 ? 'up to ' : ''}${formatWholeSeconds(maxSeconds)}`;
-  return buildLabel(short, [version && `now ${version}`, duration, writes], `${short}${manner}`);
+  const length = `for ${qualifyDuration(formatWholeSeconds(maxSeconds), downtime.preexisting)}, until`;
+  const ending = times > 1 ? ', last' : isRestart ? '' : ` ${length}`;
+  const recap = { text: `${opening} ${predicate}${ending}` };
+  return { ...buildLabel(short, [version && `now ${version}`, duration, writes], `${short}${manner}`), recap };
+}
+
+function nameState(episodes: readonly NamedEpisode[]): string {
+  if (episodes.some(wasGone)) return 'down';
+  if (episodes.some(isUnreached) || episodes.length === 0) return 'unresponsive';
+  return episodes.some(({ kind }) => kind === 'isolated') ? 'without a leader' : 'cut off';
 }

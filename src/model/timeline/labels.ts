@@ -2,7 +2,7 @@ import { formatDuration, joinNames } from '../../util/format.ts';
 import { findCauseDefinition, formatCauseTitle } from '../causes/causes.ts';
 import { findCheck } from '../checks/custom-thresholds.ts';
 import type { CheckId } from '../core/check-id.ts';
-import { listForms, trimPeriod, withDetails } from '../core/message.ts';
+import { listForms, type Message, trimPeriod, withDetails } from '../core/message.ts';
 import { compareSeverity } from '../core/severity.ts';
 import type { Optional } from '../core/step.ts';
 import type { Moment } from '../history/moment.ts';
@@ -36,6 +36,15 @@ export function measurePauseSince(at: number, moment: Moment): number | undefine
 export function describeWritePause(pauseSeconds: number | undefined): string | undefined {
   if (pauseSeconds === undefined) return undefined;
   return pauseSeconds === 0 ? 'writes continued' : `no writes for ${formatWholeSeconds(pauseSeconds)}`;
+}
+
+export function describeLeaderChanges(
+  changes: number,
+  { text, shorter }: Message,
+  leader = 'another member',
+): EntryLabel {
+  if (changes > 1) return buildLabel(`leader changed ${changes} times`, [`last to ${leader}`]);
+  return { short: `${leader} became leader`, text: shorter?.[0] ?? text };
 }
 
 /** Covers the latest sample while the incident is ongoing, and all its samples afterwards. */

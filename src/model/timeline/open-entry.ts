@@ -16,7 +16,7 @@ export type TimelineTick = {
 
 export type EntrySpan = Required<Pick<TimelineEntry, 'at' | 'endedAt' | 'preexisting'>>;
 
-export type EntryLabel = Pick<TimelineEntry, 'text' | 'shorter' | 'short' | 'cause'> & {
+export type EntryLabel = Pick<TimelineEntry, 'text' | 'shorter' | 'short' | 'cause' | 'recap'> & {
   /** The time of the thing that the label names, if the entry groups more than that. The timeline shows this time. */
   readonly span?: EntrySpan | undefined;
 };
@@ -33,6 +33,7 @@ export type OpenEntry = {
   label: EntryLabel;
   events: readonly EventEntry[];
   omittedEvents?: number | undefined;
+  source?: string | undefined;
 };
 
 export type EntryStore = {

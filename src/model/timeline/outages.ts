@@ -74,11 +74,13 @@ export function labelEndedOutage(outage: Outage, absences: readonly string[]): E
   const pastTitle = isQuorum ? 'quorum was lost' : 'cluster was unreachable';
   const forms = absences.map((_, index) => `${main}; ${absences.slice(0, absences.length - index).join(', ')}`);
   const [full = main] = forms;
+  const times = count > 1 ? `${count} times` : `for ${length}`;
   return {
     text: isQuorum ? `${full}; writes stopped` : full,
     shorter: forms,
     short: count > 1 ? title : pastTitle,
     span: getOutageSpan(outage),
+    recap: { text: `${isQuorum ? 'Quorum was lost' : 'The cluster was unreachable'} ${times}, until`, isOutage: true },
   };
 }
 

@@ -4,19 +4,19 @@ import type { EventEntry } from '../view/finding.ts';
 import type { TimelineEntry } from '../view/timeline-entry.ts';
 import { downtimeTopic } from './downtime.ts';
 import { createIncidentTracker } from './incidents.ts';
-import { buildLabel, getCheckTitle, listOrCount } from './labels.ts';
+import { describeLeaderChanges, getCheckTitle, listOrCount } from './labels.ts';
 import { createLoadTracker } from './load.ts';
 import { createMaintenanceTimeline } from './maintenance.ts';
 import {
   addEvents,
   createEntryStore,
-  type EntryLabel,
   type EntryStore,
   type OpenEntry,
   shiftEntryClock,
   type TimelineTick,
 } from './open-entry.ts';
 import { outageTopic } from './outages.ts';
+import { addPastEntries } from './past.ts';
 
 /** Returns a function that takes each sample and returns the timeline, newest first. An unchanged list is reused. */
 export function createTimelineBuilder(): (tick: TimelineTick) => readonly TimelineEntry[] {
@@ -46,6 +46,8 @@ export function createTimelineBuilder(): (tick: TimelineTick) => readonly Timeli
 
   return (tick) => {
     if (tick.stepMs !== 0) for (const entry of entries.all) shiftEntryClock(entry, tick.stepMs);
+    const past = tick.moment.changes('past').at(-1);
+    if (past?.sampleNumber === tick.moment.sampleNumber) addPastEntries(past.value, entries, tick);
     maintenances.update(tick);
     incidents.assignAlerts(tick, loads.update(tick));
     for (const event of tick.events) {
@@ -100,11 +102,6 @@ function upsertNote(event: EventEntry, entries: EntryStore, { view }: TimelineTi
     entry.label = { text: prefix + text, shorter: shorter.map((variant) => prefix + variant), short: prefix + short };
   }
   return entry;
-}
-
-function describeLeaderChanges(changes: number, { text, shorter }: EventEntry, leader = 'another member'): EntryLabel {
-  if (changes > 1) return buildLabel(`leader changed ${changes} times`, [`last to ${leader}`]);
-  return { short: `${leader} became leader`, text: shorter?.[0] ?? text };
 }
 
 /** A problem in etcdoc itself stays open until its "resolved" event. */

@@ -1,4 +1,5 @@
 import { sum } from '../../util/math.ts';
+import { hourMs } from '../../util/time.ts';
 import type { Reading } from '../core/reading.ts';
 import { isBreached } from '../core/severity.ts';
 import { timings } from '../core/timings.ts';
@@ -12,6 +13,7 @@ import { getRateOverTime } from '../history/rate-over-time.ts';
 import { isLeaderWorking } from '../history/write-availability.ts';
 import type { Readings } from '../metrics/custom-metrics.ts';
 import { createMetricContext, type MetricContext } from '../metrics/evaluation.ts';
+import { getDataGrowth, maxImminentSeconds } from '../metrics/growth.ts';
 import { type MetricId, metricRegistry } from '../metrics/registry.ts';
 import { findSilentPairs } from '../metrics/silent-links.ts';
 import { getBackupThresholds } from '../metrics/thresholds.ts';
@@ -32,7 +34,8 @@ import { deriveReadState, hadLateRead } from './member-reads.ts';
 import type { MemberState } from './member-state.ts';
 import { sortMembers } from './members.ts';
 import { findNodeShortfall } from './node-return.ts';
-import { findPacketLoss } from './packet-loss.ts';
+import { findPacketLoss, hasUnconfirmedLoss } from './packet-loss.ts';
+import { derivePastView } from './past.ts';
 import { deriveQuorum } from './quorum.ts';
 import { type MemberReadings, type ReadingOptions, readMemberMetrics } from './readings.ts';
 import { getMaxRevision, getMaxTerm, measureClusterRevisionRate } from './revision.ts';
@@ -80,6 +83,8 @@ export function deriveFacts(moment: Moment, windowSeconds: number, options: Read
     windowSeconds,
     customMetrics,
     historySeconds: moment.historySeconds(windowSeconds),
+    watchedSeconds: Math.min(hourMs, moment.at - moment.oldest.at) / 1000,
+    past: derivePastView(moment, members),
     isHistoryShort: moment.historySeconds() < timings.idleClusterSeconds,
     clusterId: sample.clusterId,
     freshness: deriveFreshness(moment),
@@ -193,6 +198,7 @@ function deriveMemberView(evidence: MemberEvidence, state: MemberState, leader: 
     lostPeers: listLostPeers(moment, member),
     isUnheard: isUnheardByLeader(moment, member, leader),
     packetLoss: hasResponded(member) ? findPacketLoss(moment, member.id) : undefined,
+    hasUnconfirmedTrend: hasUnconfirmedLoss(moment, member.id) || hasUnconfirmedRise(moment, member.id, readings),
     isFlapping: findEpisodeSeries(moment, member.id).length > 0,
     mayHaveSlowNetwork: canHaveSlowNetwork(evidence),
     latency: evidence.latency,
@@ -201,6 +207,12 @@ function deriveMemberView(evidence: MemberEvidence, state: MemberState, leader: 
     alarms,
     sample: member,
   };
+}
+
+function hasUnconfirmedRise(moment: Moment, id: string, readings: Readings): boolean {
+  const freeBytes = (readings.quotaBytes.value ?? Infinity) - (readings.dbInUseBytes.value ?? 0);
+  const { perSecond = 0 } = getDataGrowth(moment, id).rise ?? {};
+  return readings.secondsToQuota.value === undefined && freeBytes < perSecond * maxImminentSeconds;
 }
 
 function deriveRole(member: MemberSample, leaderId: string | undefined): MemberRole {

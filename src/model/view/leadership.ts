@@ -2,18 +2,20 @@ import { getOrCreate, memoizeRecent } from '../../util/collections.ts';
 import { hourMs } from '../../util/time.ts';
 import { getSecondsSinceRestart, isDowntime, listEpisodes } from '../history/episodes.ts';
 import type { Moment } from '../history/moment.ts';
+import { leaderChangeFamily } from '../history/past/elections.ts';
 import type { ValueChange } from '../history/value-changes.ts';
 import { evaluateQuery } from '../metrics/evaluate-query.ts';
 import { createMetricContext } from '../metrics/evaluation.ts';
 import type { MetricQuery } from '../metrics/query.ts';
 import { countVoters, lacksAddress } from '../sample/access.ts';
 import type { ReportedLeader } from '../sample/raft-status.ts';
+import { getPast } from './past.ts';
 import { getMaxTerm } from './revision.ts';
 import type { LeaderSpan, Leadership } from './view.ts';
 
 /** The point at which a member became the leader. */
 type KnownLeader = ValueChange<Extract<ReportedLeader, { state: 'leader' }>>;
-type LeaderChange = { readonly from: KnownLeader; readonly to: KnownLeader };
+export type LeaderChange = { readonly from: KnownLeader; readonly to: KnownLeader };
 
 export function deriveLeadership(moment: Moment): Leadership {
   const { at: now, oldest } = moment;
@@ -22,14 +24,18 @@ export function deriveLeadership(moment: Moment): Leadership {
   const leader = current?.state === 'leader' ? current : undefined;
   const elections = listLeaderChanges(changes);
   const last = elections.at(-1);
+  const counted = elections.filter(({ to }) => to.at > now - hourMs);
+  const past = oldest.sampleNumber === 0 ? getPast(moment) : undefined;
+  const knownFrom = Math.min(oldest.at, past?.electionsFrom ?? Infinity);
   return {
     id: leader?.id,
     name: leader?.name,
     since: leader && (last?.to ?? listKnownLeaders(changes)[0])?.at,
-    changes: elections.filter(({ to }) => to.at > now - hourMs).length,
-    coveredSeconds: Math.max(0, Math.min(hourMs, now - oldest.at) / 1000),
-    last: last && { from: last.from.value.name, to: last.to.value.name },
-    spans: toLeaderSpans(changes, oldest.at, now),
+    changes: counted.length,
+    firstChangeAt: counted[0]?.to.at,
+    coveredSeconds: Math.max(0, Math.min(hourMs, now - knownFrom) / 1000),
+    last: last && { from: last.from.value.name || undefined, to: last.to.value.name || undefined },
+    spans: toLeaderSpans(changes, knownFrom, now),
   };
 }
 
@@ -52,7 +58,12 @@ function followsDowntime(moment: Moment, { from, to }: LeaderChange): boolean {
   const before = moment.earlier(to.sampleNumber - 1);
   const voters = before && countVoters(before.sample);
   if (voters && voters.responded + voters.polled.filter(lacksAddress).length < voters.needed) return true;
-  return listEpisodes(moment, from.value.id)
+  const outages = before ? [] : (getPast(moment)?.outages ?? []);
+  if (outages.some((one) => one.reason === 'quorum-lost' && one.from <= to.at && one.to >= to.at)) return true;
+  // If the former leader is unknown, it can have been any member.
+  const ids = from.value.id === '' ? moment.sample.members.map(({ id }) => id) : [from.value.id];
+  return ids
+    .flatMap((id) => listEpisodes(moment, id))
     .filter(isDowntime)
     .some(
       ({ start, end = moment }) => start.mono <= to.mono + downtimeMarginMs && end.mono >= to.mono - downtimeMarginMs,
@@ -84,8 +95,6 @@ function toLeaderSpans(changes: readonly ValueChange<ReportedLeader>[], oldestAt
 
 /** From etcdHighNumberOfLeaderChanges in the etcd mixin. */
 export const leaderChangeThreshold = { count: 4, seconds: 900 } as const;
-
-export const leaderChangeFamily = 'etcd_server_leader_changes_seen_total';
 
 export const isLeaderUnstable = (moment: Moment): boolean =>
   countLeaderChanges(moment, leaderChangeThreshold.seconds) >= leaderChangeThreshold.count &&

@@ -45,6 +45,11 @@ function measurePacketLoss(moment: Moment, id: string): PacketLoss | undefined {
   return isLossy(total) ? { ...total, isMeasured: true } : undefined;
 }
 
+/** Whether one of the last two polls was lossy, which is not enough. */
+export const hasUnconfirmedLoss = (moment: Moment, id: string): boolean =>
+  [moment, moment.previous].some((past) => isLossy(past?.member(id)?.tcp)) &&
+  measurePacketLoss(moment, id) === undefined;
+
 const retransmissionColumn: ColumnDefinition = (moment, id) => Number(isLossy(moment.member(id)?.tcp));
 
 /** Unless etcdoc runs on a member's host, raft must be delayed too, because the loss could be on etcdoc's side. */

@@ -4,8 +4,9 @@ import { isBreached } from '../core/severity.ts';
 import { timings } from '../core/timings.ts';
 import { computeBucketIncrease } from '../history/increase.ts';
 import { findLastScrapeOfProcess } from '../history/member-history.ts';
-import { roundTripFamily, rttAssessmentSeconds } from '../metrics/evaluate-round-trip.ts';
+import { rttAssessmentSeconds } from '../metrics/evaluate-round-trip.ts';
 import { createMetricContext, type MetricContext } from '../metrics/evaluation.ts';
+import { measureQuorumWait, roundTripFamily } from '../metrics/first-round-trip.ts';
 import { usualFactor } from '../metrics/latency/allowance.ts';
 import { countAbove } from '../metrics/quantile.ts';
 import { withLevel } from '../metrics/read-metric.ts';
@@ -57,11 +58,12 @@ export function findSlowness(
 
 /**
  * It takes a minute to assess an RTT, so a new process could pass a member that an older one refuses. That needs slow
- * round trips on every link, which the histograms since the member's start can rule out at once.
+ * round trips on every link, which a fast read or the histograms since the member's start can rule out at once.
  */
 export function canHaveSlowNetwork({ context: { moment, member }, links }: MeasuredMember): boolean {
   const page = member.metrics?.set;
   if (page === undefined || moment.historySeconds(rttAssessmentSeconds) > timings.gateWindowSeconds) return false;
+  if ((measureQuorumWait(moment, member.id) ?? Infinity) < getWarningSeconds('peerRttP99') / 2) return false;
   const sinceStart = { from: page, to: page, restarted: true };
   const wasSlow = ({ id }: MemberSample): boolean => {
     const buckets = computeBucketIncrease(sinceStart, roundTripFamily, { To: id });

@@ -27,6 +27,10 @@ export type TimelineEntry = {
   readonly isDowntime?: boolean | undefined;
   /** For narrow screens: "cp-2 rebooted as planned". */
   readonly short: string;
+  /** For a failure that is over: a sentence for line 1, which continues with the age of its end. */
+  readonly recap?: { readonly text: string; readonly isOutage?: boolean | undefined } | undefined;
+  /** Where etcdoc read about it, if it was over before the first sample. */
+  readonly source?: string | undefined;
   /** The keys of the active alerts that this entry represents. */
   readonly alertKeys?: readonly string[] | undefined;
   /** Oldest first. Beyond 100 events, only the first and last 50 are retained. */

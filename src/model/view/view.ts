@@ -32,6 +32,7 @@ import type { ReadState } from './member-reads.ts';
 import type { MemberState } from './member-state.ts';
 import type { NodeShortfall } from './node-return.ts';
 import type { PacketLoss } from './packet-loss.ts';
+import type { PastView } from './past.ts';
 import type { Slowness } from './slowness.ts';
 import type { Starvation } from './starvation.ts';
 import type { TimelineEntry } from './timeline-entry.ts';
@@ -55,6 +56,10 @@ export type ClusterView = {
   readonly customMetrics?: CustomMetrics | undefined;
   /** How much of the window the history covers, in seconds. */
   readonly historySeconds: number;
+  /** The time since the oldest sample, up to an hour. */
+  readonly watchedSeconds: number;
+  /** Undefined until etcdoc has looked back. */
+  readonly past?: PastView | undefined;
   /** The history is too short to conclude that a cluster without visible writes is idle. */
   readonly isHistoryShort?: boolean | undefined;
   readonly clusterId?: string | undefined;
@@ -155,10 +160,11 @@ export type Quorum = {
 export type Leadership = {
   readonly id?: string | undefined;
   readonly name?: string | undefined;
-  /** When this leader was first observed, in epoch ms. */
+  /** When this leader was elected or first observed, in epoch ms. */
   readonly since?: number | undefined;
-  /** How often the leader changed in the last hour, and how many seconds of that hour the history covers. */
+  /** How often the leader changed in the last hour, and for how many seconds of that hour no change is missing. */
   readonly changes: number;
+  readonly firstChangeAt?: number | undefined;
   readonly coveredSeconds: number;
   readonly last?: { readonly from?: string | undefined; readonly to?: string | undefined } | undefined;
   /** The leaders over the whole history, oldest first. A span without an id had no leader. */
@@ -250,6 +256,8 @@ export type MemberView = {
   readonly leaderLosses?: LeaderLosses | undefined;
   /** A longer history could show that the member has a slow network. */
   readonly mayHaveSlowNetwork?: boolean | undefined;
+  /** A few more samples could confirm that its link loses packets, or that its database is about to be full. */
+  readonly hasUnconfirmedTrend?: boolean | undefined;
   /** Why a write test through this member failed. */
   readonly writeError?: string | undefined;
   /** How long each write of that test took, if that is too long. */
@@ -269,6 +277,7 @@ export const blankView: ClusterView = {
   intervalSeconds: 0,
   windowSeconds: 0,
   historySeconds: 0,
+  watchedSeconds: 0,
   freshness: { state: 'stale' },
   quorum: { state: 'unknown', voters: 0, healthy: 0, needed: 0, canLose: 0 },
   leader: { changes: 0, coveredSeconds: 0, spans: [] },

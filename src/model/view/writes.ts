@@ -15,6 +15,7 @@ import {
   type WritesSample,
   weighWrites,
 } from '../sample/writes-sample.ts';
+import { getPast } from './past.ts';
 import {
   describeWriteTarget,
   type KeyRates,
@@ -44,7 +45,10 @@ function measureWrites(moment: Moment, seconds: number): WritesView | undefined 
   const moments = moment.past(seconds - 0.001);
   const samples = moments.map((past) => past.sample);
   const counted = samples.slice(moments.findLastIndex(isCatchingUp) + 1);
-  const { unread, ...rates } = sumWrites(counted.flatMap(({ writes }) => writes ?? []));
+  // A period from before the first sample counts if most of it is in the window.
+  const periods = moments[0]?.sampleNumber === 0 ? (getPast(moment)?.facts.wal?.writers ?? []) : [];
+  const read = periods.filter((period) => (moment.at - period.at) / 1000 + period.seconds / 2 <= seconds);
+  const { unread, ...rates } = sumWrites([...read, ...counted.flatMap(({ writes }) => writes ?? [])]);
   return { memberId: sample.writes.memberId, ...rates, problem: findWalProblem(sample, samples, unread) };
 }
 

@@ -1,9 +1,11 @@
 import { findMaxReading } from '../../model/causes/evidence.ts';
 import { largeReadBytesPerSecond } from '../../model/causes/load/overload.ts';
+import { sortBySeverity } from '../../model/core/severity.ts';
 import { isPresent } from '../../model/core/step.ts';
 import { formatSignal } from '../../model/maintenance/signal.ts';
 import { type Diagnosis, getDiagnosis } from '../../model/summary/diagnosis.ts';
 import { adviseOnMissingMetrics } from '../../model/summary/metrics-hint.ts';
+import { listRecentEntries } from '../../model/summary/recent-past.ts';
 import { getBadge } from '../../model/summary/states.ts';
 import { listPendingChecks, listUnconfirmed } from '../../model/summary/unconfirmed.ts';
 import { assessCluster, lacksSecondPage } from '../../model/summary/verdict.ts';
@@ -13,7 +15,7 @@ import { describeWriteTarget } from '../../model/view/writes-view.ts';
 import { getReportWidth } from '../../text/report-width.ts';
 import { formatBytes, formatPerSecond, formatRatio, joinLabels, plural } from '../../util/format.ts';
 import { joinFirstFew } from '../../util/strings.ts';
-import { formatRfc3339 } from '../../util/time.ts';
+import { formatClock, formatRfc3339 } from '../../util/time.ts';
 import { listCheckResults } from '../check-results.ts';
 import type { ReportOptions } from '../report-options.ts';
 import { formatMemberTable, statusColumns } from '../table.ts';
@@ -78,6 +80,7 @@ export function buildBrief(view: ClusterView, options: ReportOptions): Brief {
     table,
     createListBlock(4, [7.5], [describeLargeReads(view, diagnosis), describeMainWriter(view)], 'load  '),
     createListBlock(4, [5.1], also, 'also  '),
+    createListBlock(4, [5.2, 7.2], listPastEvents(view), 'past  '),
     createListBlock(4, [6.5], [adviseOnMissingMetrics(view)?.text]),
     createListBlock(4, [5.01], listInactiveNotes(view), 'note  '),
     createListBlock(4, [5.02], gaps, 'note  '),
@@ -190,11 +193,31 @@ function formatMembers(view: ClusterView, members: readonly MemberView[], { quic
   return omitted === 0 ? table : `${table}and ${omitted} more\n`;
 }
 
+const maxPastEvents = 3;
+
+/** The latest events from before the check, and how far it looked back. */
+function listPastEvents(view: ClusterView): readonly string[] {
+  const entries = listRecentEntries(view).filter(
+    ({ source, severity, events }) => source !== undefined && (severity !== 'info' || events.length > 0),
+  );
+  const shown = sortBySeverity(entries)
+    .slice(0, maxPastEvents)
+    .sort((a, b) => b.at - a.at);
+  const omitted = entries.length - shown.length;
+  return [
+    ...shown.map(({ at, text }) => `${formatClock(at)} ${text}`),
+    omitted > 0 && `and ${plural(omitted, '# more event')} (etcdoc top)`,
+    view.past?.sources,
+  ].filter(isPresent);
+}
+
 /** Explains why a member can be marked although the verdict ignores it. */
 function listInactiveNotes({ disabledChecks = [], findings }: ClusterView): readonly string[] {
   const pending = [...new Set(findings.filter(({ isPending }) => isPending).map(({ check }) => check))];
   return [
-    findings.find(({ isUsual }) => isUsual)?.text,
+    // The notes about fsyncs and commits describe the same disks.
+    findings.find(({ isUsual, check }) => isUsual && check !== 'peer-rtt-p99')?.text,
+    findings.find(({ isUsual, check }) => isUsual && check === 'peer-rtt-p99')?.text,
     disabledChecks.length > 0 &&
       `${plural(disabledChecks, '# check is', '# checks are')} disabled in the config file: ${joinFirstFew(disabledChecks, 3)}`,
     pending.length > 0 && `${plural(pending, '# alert is', '# alerts are')} pending: ${joinFirstFew(pending, 3)}`,

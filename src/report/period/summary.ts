@@ -1,4 +1,5 @@
 import { describeRollback } from '../../model/checks/storage/rollback.ts';
+import { sortBySeverity } from '../../model/core/severity.ts';
 import type { StateColor } from '../../model/summary/state-definition.ts';
 import type { Period } from '../../model/timeline/period/period.ts';
 import type { PeriodRow } from '../../model/timeline/period/period-timeline.ts';
@@ -15,7 +16,11 @@ export function summarizePeriod(period: Period): string {
   const sentences = outage
     ? describeOutages(period, outage)
     : [`${describeService(period)}${describeMaintenance(period)}.`, describeMainProblem(period)];
-  return sentences.join(' ');
+  const [earlier] = sortBySeverity(
+    period.timeline.filter(({ kind, severity }) => kind === 'earlier' && severity !== 'info').reverse(),
+  );
+  const before = earlier && `Before the first sample, at ${formatPeriodTime(period, earlier.at)}: ${earlier.short}.`;
+  return [...sentences, before].filter(Boolean).join(' ');
 }
 
 /** Returns the screen's worst color. Lost data is red, and unknown data loss or write availability is never green. */

@@ -1,5 +1,6 @@
 import { type ChartId, chartIds } from '../../model/core/traits.ts';
 import { type AnyMetricId, getMetric, listCustomMetricIds } from '../../model/metrics/custom-metrics.ts';
+import { lookBackSeconds } from '../../model/sample/past-sample.ts';
 import type { Diagnosis } from '../../model/summary/diagnosis.ts';
 import type { AnyChart } from '../../model/view/cause.ts';
 import type { ClusterView } from '../../model/view/view.ts';
@@ -73,5 +74,9 @@ export function pickNextChart(view: ClusterView, chart: AnyChart | undefined): A
 export function selectTimeScale({ view, state, columns, display }: PaneContext): TimeScale {
   const margin =
     1 + Math.max(6, ...view.members.map(({ label }) => Math.min(15, measureWidth(sanitize(label, display)))));
-  return fitTimeScale(view, columns - margin, state.zoomed ? maxSpanSeconds.zoomed : maxSpanSeconds.chart);
+  // The write chart also shows what the WAL had before the first sample, and all charts share one time axis.
+  const readSeconds = (view.at - (view.past?.writesFrom ?? view.at)) / 1000;
+  const history = { ...view, watchedSeconds: Math.max(view.watchedSeconds, readSeconds) };
+  const maxSeconds = readSeconds > 0 ? lookBackSeconds : maxSpanSeconds.chart;
+  return fitTimeScale(history, columns - margin, state.zoomed ? maxSpanSeconds.zoomed : maxSeconds);
 }

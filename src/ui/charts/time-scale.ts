@@ -17,11 +17,11 @@ const minPollsPerBucket = 3;
 
 /** Returns the finest scale that covers the history, from one minute up to `maxSeconds`. */
 export function fitTimeScale(
-  { intervalSeconds, leader }: Pick<ClusterView, 'intervalSeconds' | 'leader'>,
+  { intervalSeconds, watchedSeconds }: Pick<ClusterView, 'intervalSeconds' | 'watchedSeconds'>,
   columns: number,
   maxSeconds: number,
 ): TimeScale {
-  const span = Math.min(maxSeconds, Math.max(minSpanSeconds, leader.coveredSeconds));
+  const span = Math.min(maxSeconds, Math.max(minSpanSeconds, watchedSeconds));
   const minSeconds = Math.max(span / Math.max(1, columns), minPollsPerBucket * intervalSeconds);
   const bucketSeconds = bucketSizes.find((size) => size >= minSeconds) ?? Math.ceil(minSeconds / 3600) * 3600;
   const buckets = Math.max(minBuckets, span / bucketSeconds);

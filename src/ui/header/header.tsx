@@ -94,11 +94,14 @@ function selectMessage({ view, diagnosis }: PaneContext): Pick<Summary, 'message
 
 const joinSentences = (sentences: readonly string[], end: number): string => sentences.slice(0, end).join('').trimEnd();
 
-/** The label shows the window that is actually covered, which is at most an hour. */
-function formatCounter({ leader: { changes, coveredSeconds, spans } }: ClusterView): string {
-  const minutes = Math.floor(coveredSeconds / 60);
-  const window = minutes >= 59 ? '1h' : minutes > 0 ? `${minutes}m` : '<1m';
-  const isKnown = changes > 0 || spans.some(({ id }) => id !== undefined);
+/** The label names the time for which no change is missing, which is at most an hour. */
+function formatCounter({ leader: { changes, firstChangeAt, coveredSeconds, spans }, at }: ClusterView): string {
+  const oldestSeconds = (at - (firstChangeAt ?? at)) / 1000;
+  const unit = Math.max(coveredSeconds, oldestSeconds) < 60 ? 1 : 60;
+  // The window is rounded down, unless that would leave out a change that it counts.
+  const length = Math.max(Math.floor(coveredSeconds / unit), Math.ceil(oldestSeconds / unit));
+  const window = length * unit >= 59 * 60 ? '1h' : `${length}${unit === 1 ? 's' : 'm'}`;
+  const isKnown = changes > 0 || (length > 0 && spans.some(({ id }) => id !== undefined));
   return `leader changes (${window}): ${isKnown ? changes : '-'}`;
 }
 
@@ -146,14 +149,17 @@ export function selectVerdict({ view, diagnosis, columns }: PaneContext, facts: 
   const { headline, brief, short } = diagnosis;
   const { members } = view;
   const up = members.filter(({ access }) => access !== 'down').length;
+  const freshness = selectFreshness(view, facts);
+  // In a replay, the time of the screen matters more than a failure that was over by then.
+  const isTimeFirst = !freshness.isLive && diagnosis.badge.level === 'ok';
   return {
     badge: drawStateBadge(diagnosis, columns),
-    headlines: [headline, trimPeriod(headline), brief].filter(isPresent),
+    headlines: [headline, trimPeriod(headline), brief, isTimeFirst && short].filter(isPresent),
     short,
     fallback: members.length === 0 || view.fallbackReason ? '' : `${up}/${members.length} up`,
     clusterId: view.clusterId?.slice(0, 8) ?? view.kubernetes?.context.slice(-maxContextLength),
     versions: view.versions,
-    freshness: selectFreshness(view, facts),
+    freshness,
   };
 }
 

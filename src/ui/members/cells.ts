@@ -69,7 +69,7 @@ export function drawSparklines(
 ): ReadonlyMap<string, Line> {
   const { view, display, diagnosis } = context;
   const time = fitTimeScale(view, columns, maxSpanSeconds.sparkline);
-  const isClosed = diagnosis.badge.label === 'HEALTHY' && view.leader.coveredSeconds >= 60;
+  const isClosed = diagnosis.badge.label === 'HEALTHY' && view.watchedSeconds >= 60;
   const all = members.map((member) => ({
     member,
     bars: selectBars(context, member, { metric, memberId: member.id, isClosed }, time),

@@ -47,13 +47,21 @@ describe('the retransmissions to a member', () => {
   const healthy = (index: number) => ({ sent: 1 + 20 * index, retransmitted: 0, ackedBytes: 900 * index });
   const lossy = (index: number) => ({ ...healthy(index), retransmitted: 5 * Math.min(index, 6) });
 
-  test('are not read while every response is on time', async () => {
-    expect((await poll(5, () => false, lossy)).reads).toBe(0);
+  test('are read only at the start while every response is on time', async () => {
+    expect((await poll(50, () => false, healthy)).reads).toBe(3);
+  });
+
+  test('are measured from the second sample on if the loss is steady', async () => {
+    expect((await poll(5, () => false, lossy)).measured).toEqual([undefined, 5, 5, 5, 5]);
   });
 
   test('are measured from a late response until the loss is over', async () => {
-    const { measured } = await poll(11, (index) => index === 1, lossy);
-    expect(measured).toEqual([undefined, undefined, 5, 5, 5, 5, 5, 0, 0, 0, undefined]);
+    const later = (index: number) => ({
+      ...healthy(index),
+      retransmitted: lossy(Math.max(0, index - 5)).retransmitted,
+    });
+    const { measured } = await poll(16, (index) => index === 6, later);
+    expect(measured.slice(5)).toEqual([undefined, undefined, 5, 5, 5, 5, 5, 0, 0, 0, undefined]);
   });
 
   test('are measured every time that the loss returns', async () => {

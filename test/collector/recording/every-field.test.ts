@@ -60,6 +60,31 @@ const error = {
   attempts: [{ url: 'http://10.0.0.11:2381/metrics', code: 'no-route' }],
 } as const;
 
+const writes = {
+  seconds: 2.01,
+  memberId: '8e9e05c52164694d',
+  index: 4711,
+  searchedFrom: 1,
+  writers: [
+    {
+      resource: 'configmaps',
+      namespace: 'default',
+      writer: 'label-sync',
+      owner: 'Deployment web',
+      puts: 124,
+      deletes: 1,
+      bytes: 90_000,
+      objects: 50,
+      keys: [{ key: '/registry/configmaps/default/a', writes: 3, bytes: 2_100 }],
+    },
+  ],
+  others: { puts: 7, deletes: 2, bytes: 900 },
+  nodes: [{ name: 'w-01', state: 'cordoned', cordonedAt: 1_766_000_000_000 }],
+  isEstimate: true,
+  unread: { entries: 12, bytes: 44_000 },
+  problem: 'etcd’s log',
+} as const;
+
 const sample: EveryField<ClusterSample> = {
   at: 1_760_000_000_000,
   mono: 81_000.5,
@@ -220,30 +245,7 @@ const sample: EveryField<ClusterSample> = {
   given: ['https://10.0.0.12:2379'],
   notices: ['the TLS files have changed'],
   certificates: [{ what: 'peer CA /etc/etcd/ca.crt', notAfter: 1_790_000_000_000, isOfApiServer: true }],
-  writes: {
-    seconds: 2.01,
-    memberId: '8e9e05c52164694d',
-    index: 4711,
-    searchedFrom: 1,
-    writers: [
-      {
-        resource: 'configmaps',
-        namespace: 'default',
-        writer: 'label-sync',
-        owner: 'Deployment web',
-        puts: 124,
-        deletes: 1,
-        bytes: 90_000,
-        objects: 50,
-        keys: [{ key: '/registry/configmaps/default/a', writes: 3, bytes: 2_100 }],
-      },
-    ],
-    others: { puts: 7, deletes: 2, bytes: 900 },
-    nodes: [{ name: 'w-01', state: 'cordoned', cordonedAt: 1_766_000_000_000 }],
-    isEstimate: true,
-    unread: { entries: 12, bytes: 44_000 },
-    problem: 'etcd’s log',
-  },
+  writes,
   localNode: {
     memberId: 'a1',
     isPending: true,
@@ -302,6 +304,17 @@ const sample: EveryField<ClusterSample> = {
     },
     snapshotFileAt: 1_790_000_000_000,
     diskHog: { memberId: 'a1', pid: 27, name: 'dd', bytesPerSecond: 31_457_280 },
+    past: {
+      memberId: 'a',
+      wal: {
+        ticks: [[1000, 2, 300]],
+        events: [{ kind: 'election', at: 1000, term: 3, memberId: 'a', node: 'cp-1' }],
+        writers: [{ ...writes, at: 2000 }],
+      },
+      log: { from: 1, events: [{ kind: 'leader', at: 2, memberId: 'a', term: 3, seconds: 1.5 }] },
+      walProblem: 'denied',
+      logProblem: 'missing',
+    },
     diskStalls: [{ memberId: 'a', at: 1, seconds: 8 }],
     warnings: [
       {

@@ -27,8 +27,6 @@ const makeStartedMember = (start: number, at: number): MemberPlan => ({
   page: makePage(at, { process_start_time_seconds: startTimeMs / 1000 + start, process_cpu_seconds_total: at - start }),
 });
 
-const healthyHeadline = '0 3/3 members up. Tolerates 1 failure.';
-
 describe('a member that is never up when sampled', () => {
   test("is crash-looping throughout kubelet's backoff", () => {
     const plans = planExits([20, 40, 80, 160, 320, 620]);
@@ -83,7 +81,9 @@ test('a member that alternately responds, hangs and refuses keeps one diagnosis 
     return at < 40 && at % 8 >= 4 ? (at % 8 === 4 ? 'down' : 'hung') : makeStartedMember(start, at);
   };
   const headlines = listHeadlineChanges(simulateSamples(70, (at) => ({ c: plan(at) })));
-  expect(headlines.slice(-2)).toEqual(['20 c keeps restarting.', healthyHeadline.replace('0', '56')]);
+  const last = headlines.indexOf('20 c keeps restarting.');
+  expect(headlines[last + 1]).toMatch(/^56 3\/3 members up\. c restarted 5 times, last \d+s ago\.$/);
+  expect(headlines.slice(last + 1).every((headline) => headline.includes('3/3 members up'))).toBe(true);
 });
 
 test.each<[string, (at: number) => MemberPlan | 'down' | 'hung']>([

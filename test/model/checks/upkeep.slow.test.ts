@@ -62,9 +62,9 @@ describe('growth-forecast', () => {
       { severity: 'warning' },
     ]);
   });
-  test('is unknown before ten minutes, and without a quota', () => {
-    expect(listFindingsFor('growth-forecast', sampleEvery(10, 300, planGrowth(4 * mib)))).toEqual([]);
-    expect(listUnmeasuredFor('growth-forecast', sampleEvery(10, 300, planGrowth(4 * mib)))).toMatchObject([
+  test('is unknown before ten minutes if the quota is further away, and without a quota', () => {
+    expect(listFindingsFor('growth-forecast', sampleEvery(10, 300, planGrowth(mib / 2)))).toEqual([]);
+    expect(listUnmeasuredFor('growth-forecast', sampleEvery(10, 300, planGrowth(mib / 2)))).toMatchObject([
       { text: 'needs 5m00s more history' },
       { text: 'needs 5m00s more history' },
       { text: 'needs 5m00s more history' },

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
 import { assessDrains } from '../../../src/model/maintenance/can-drain.ts';
-import { roundTripFamily } from '../../../src/model/metrics/evaluate-round-trip.ts';
+import { roundTripFamily } from '../../../src/model/metrics/first-round-trip.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { type MemberPlan, makePage, type Page, sampleCluster, toMemberId } from '../samples.ts';
+import { type MemberPlan, makePage, type Page, sampleCluster, startTimeMs, toMemberId } from '../samples.ts';
 
 type Plan = (second: number) => Record<string, MemberPlan>;
 
@@ -24,13 +24,14 @@ const slowCommit = (second: number): Page => ({
 
 /** Both probers of each link of b record every 30 seconds, and are slow until `recoveredAt`. */
 const slowNetwork =
-  (recoveredAt = Infinity): Plan =>
+  (recoveredAt = Infinity, readSeconds = 0.2): Plan =>
   (second) => {
     const countRecords = (until: number) => 2 * Math.floor(until / 30);
     const slow = countRecords(Math.min(second, recoveredAt));
     const buckets = { 0.0016: countRecords(second) - slow, 0.1024: 0, 0.2048: slow, Infinity: 0 };
     const links = ['a', 'c'].map((name) => [`${roundTripFamily}{To="${toMemberId(name)}"}`, buckets]);
-    return { b: { page: makePage(second, Object.fromEntries(links)) } };
+    const linearizable = { at: startTimeMs + 1000 * second, seconds: readSeconds };
+    return { b: { page: makePage(second, Object.fromEntries(links)), linearizable } };
   };
 
 test('a refusal gives the measurement of each slow voter, the worst first', () => {
@@ -72,8 +73,12 @@ test.each([120, 134, 148])('a process that starts at second %i never passes a sl
 });
 
 test('a network that was slow earlier passes with its next record', () => {
-  const answers = watch(140, 150, slowNetwork(90)).map((view) => askAboutC(view)?.answer);
+  const answers = watch(140, 150, slowNetwork(90, 0.04)).map((view) => askAboutC(view)?.answer);
   expect(answers.slice(-2)).toEqual(['unknown', 'yes']);
+});
+
+test('fast reads prove that a network is no longer slow', () => {
+  expect(askAboutC(watch(140, 148, slowNetwork(90, 0.004)).at(-1))?.answer).toBe('yes');
 });
 
 test('a slow member stays slow when its metrics are lost', () => {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { assessDrains } from '../../../src/model/maintenance/can-drain.ts';
-import { roundTripFamily } from '../../../src/model/metrics/evaluate-round-trip.ts';
+import { roundTripFamily } from '../../../src/model/metrics/first-round-trip.ts';
 import { createMonitor, type MonitorOptions, screenOptions } from '../../../src/model/monitor.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { assessCluster } from '../../../src/model/summary/verdict.ts';
@@ -35,10 +35,11 @@ const slowDownC =
 
 describe.each(fieldDisks)('on the disk %s', (disk) => {
   test.each([30, 7200])('members with %i s of uptime stay calm, also after a restart', (uptime) => {
-    expect(listStories(watch({ disk, uptime, seconds: 400, restarts: { b: 101 } }))).toEqual([
-      calm,
-      calm.replace('. Tolerates 1 failure', '; b just restarted'),
-    ]);
+    const stories = listStories(watch({ disk, uptime, seconds: 400, restarts: { b: 101 } }));
+    expect(new Set(stories.map((story) => story.replace(/b restarted \w+ ago/, 'Tolerates 1 failure')))).toEqual(
+      new Set([calm]),
+    );
+    expect(stories.at(-1)).toContain('b restarted 4m ago');
   });
 
   test('80 ms more per fsync is named within 10 s, and is over within 10 s', () => {

@@ -46,7 +46,7 @@ const makeMembers = (count: number) =>
 const readColumn = (lines: readonly string[], column: number) => lines.map((line) => line[column] ?? ' ').join('');
 
 /** With this much history, each bucket is one column wide. */
-const fullHistory = { leader: { changes: 0, coveredSeconds: 3600, spans: [] } };
+const fullHistory = { watchedSeconds: 3600 };
 
 describe.each(chartIds)('the chart %s', (chart) => {
   const isStrips = chart !== 'load' && chart !== 'database';

@@ -5,7 +5,7 @@ import { toLineTexts } from '../panes/fixtures.ts';
 import { plainDisplay } from '../render.ts';
 
 const fitScale = (history: number, intervalSeconds = 2, max: number = maxSpanSeconds.chart) =>
-  fitTimeScale({ intervalSeconds, leader: { changes: 0, coveredSeconds: history, spans: [] } }, 70, max);
+  fitTimeScale({ intervalSeconds, watchedSeconds: history }, 70, max);
 
 test.each([
   [0, 105],

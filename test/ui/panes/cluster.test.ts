@@ -95,9 +95,15 @@ describe("the leader's tenure", () => {
 
   test.each([
     ['every member has known other leaders', [day, 2], [day, 3], [day, 2], 'at least 2m'],
-    ['one member has known only this leader', [day, 2], [day, 3], [hour, 1], 'about 1h02m or more'],
-    ['that member had to wait for a quorum', [hour, 1], [hour, 1], [day, 1], 'about 1h02m or more'],
-    ['the leader started last', [hour, 1], [day, 1], [day, 1], 'about 1h02m or more'],
+    [
+      'one member, which can have been cut off, has known only this leader',
+      [day, 2],
+      [day, 3],
+      [hour, 1],
+      'at least 2m',
+    ],
+    ['one member had to wait for a quorum', [hour, 1], [hour, 1], [day, 1], 'about 1h01m or more'],
+    ['the leader started last', [hour, 1], [day, 1], [day, 1], 'about 1h01m or more'],
   ] as const)('when %s', (_, a, b, c, expected) => {
     expect(
       getTenure(() => ({

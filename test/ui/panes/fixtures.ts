@@ -56,6 +56,7 @@ export function makePaneView(members: readonly MemberView[], changes: Partial<Cl
   const since = viewTimeMs - 240_000;
   return makeClusterView(members, {
     freshness: { state: 'complete', completeAt: viewTimeMs },
+    watchedSeconds: 240,
     quorum: { state: 'ok', voters: members.length, healthy: members.length, needed: 2, canLose: 1 },
     leader: {
       ...{ id, name, since, changes: 0, coveredSeconds: 240 },

@@ -14,7 +14,7 @@ test("each member's bar shows when it was leader, and no bar means no leader", (
     { fromAt: viewTimeMs - 200_000, toAt: viewTimeMs - 100_000 },
     { id: 'b', fromAt: viewTimeMs - 100_000, toAt: viewTimeMs },
   ];
-  const shown = makePaneView(members, { leader: { changes: 1, coveredSeconds: 360, spans } });
+  const shown = makePaneView(members, { watchedSeconds: 360, leader: { changes: 1, coveredSeconds: 360, spans } });
   expect(toScreenText(drawLeaders(selectLeaders(makePaneContext({ view: shown, columns: 43 })))).split('\n')).toEqual([
     'Leaders',
     `cp-1   ${'#'.repeat(16)}`,

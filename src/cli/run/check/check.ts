@@ -109,11 +109,13 @@ function dispatch(context: CheckSetup): Promise<ExitCode> {
 }
 
 async function runFullCheck(context: CheckSetup): Promise<ExitCode> {
-  const { flags, plan } = context;
-  const enrich = autoDiagnose(Math.min(2000, plan.commandTimeoutMs / 2));
+  const enrich = autoDiagnose(getWaitMs(context));
   const measurement = await measureWindow(context, { extension: confirmProblems, enrich });
-  return printResult(context, measurement, createReporter(flags));
+  return printResult(context, measurement, createReporter(context.flags));
 }
+
+/** How long a sample waits for the automatic diagnostics. */
+const getWaitMs = ({ plan }: CheckSetup): number => Math.min(2000, plan.commandTimeoutMs / 2);
 
 async function runQuickCheck(context: CheckSetup): Promise<ExitCode> {
   const { flags, plan, settings } = context;
@@ -124,7 +126,9 @@ async function runQuickCheck(context: CheckSetup): Promise<ExitCode> {
 
 async function runCanDrain(context: CheckSetup, member: string): Promise<ExitCode> {
   const drainCheck = (await import('./can-drain.ts')).createDrainCheck(member, context.flags, context.plan);
-  return printResult(context, await measureWindow(context, drainCheck), drainCheck.printAnswer);
+  const enrich: OpenEnricher = async (connection) =>
+    (await import('../../../diagnostics/auto/auto-diagnostics.ts')).createLookBack(connection, getWaitMs(context));
+  return printResult(context, await measureWindow(context, { ...drainCheck, enrich }), drainCheck.printAnswer);
 }
 
 async function runUpgradeTo(context: CheckSetup, target: string): Promise<ExitCode> {

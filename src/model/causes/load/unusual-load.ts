@@ -10,6 +10,7 @@ import {
   measureRateStreak,
   type RateOverTime,
 } from '../../history/rate-over-time.ts';
+import { findLastWritesChange } from '../../history/write-availability.ts';
 import type { MemberSample } from '../../sample/sample.ts';
 import { sumSeries } from '../../sample/series-index.ts';
 import { maxKeysPerWriter } from '../../sample/writes-sample.ts';
@@ -96,9 +97,8 @@ const reconnectSeconds = 120;
 
 /** Removes an outage from an idle period. Returns 0 until the clients have had `graceSeconds` to return after it. */
 function excludeOutage({ moment }: CauseContext, idleSeconds: number, graceSeconds: number): number {
-  const changes = moment.changes('writes');
-  const last = changes.at(-1);
-  if (last === undefined || changes.length === 1) return idleSeconds;
+  const last = findLastWritesChange(moment);
+  if (last === undefined) return idleSeconds;
   const writableSeconds = last.value === 'ok' ? moment.secondsSince(last) : 0;
   // The rate is measured in blocks, so the idle period can seem to begin just after the outage.
   if (writableSeconds > idleSeconds + minIdleSeconds) return idleSeconds;

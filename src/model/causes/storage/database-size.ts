@@ -4,12 +4,14 @@ import { listChecksTagged } from '../../checks/checks.ts';
 import type { CheckId } from '../../core/check-id.ts';
 import { hasNoQuota } from '../../core/reading.ts';
 import { disruptive, prefixStep, type Step } from '../../core/step.ts';
+import { getDataGrowth, maxImminentSeconds } from '../../metrics/growth.ts';
 import { formatAlarm, isAlarmActive, listAlarmsExceptNospace } from '../../view/alarms.ts';
 import { canBeDefragmenting, describeDefragDuration } from '../../view/defrag-estimate.ts';
 import type { Finding } from '../../view/finding.ts';
 import { countToleratedFailures, listUnavailableVoters } from '../../view/quorum.ts';
 import { findQuotaMismatch, hasFailedRescue, isBeyondRescue, isFilledByKeys } from '../../view/quota.ts';
 import type { MemberView } from '../../view/view.ts';
+import { deriveRecentWrites } from '../../view/writes.ts';
 import { type CauseContext, type CauseDefinition, detail, type PossibleCause } from '../cause-definition.ts';
 import {
   checkOnHost,
@@ -20,7 +22,7 @@ import {
   listAffectedMembers,
   listReadingTexts,
 } from '../evidence.ts';
-import { adviseObjectQuota, describeSpaceUse } from '../load/writer-advice.ts';
+import { adviseObjectQuota, adviseStopWriter, describeSpaceUse } from '../load/writer-advice.ts';
 import { adviseCompaction, findFillReason, isMostlyFree } from './fill-reason.ts';
 import { adviseWayOut, findFillingResource, getShortResource } from './way-out.ts';
 
@@ -115,22 +117,17 @@ export const quotaNearlyFull: CauseDefinition = {
     const isUrgent = support.some(({ check }) => check === 'quota-used');
     const smallQuota = isUrgent && explainSmallQuota(context, support);
     if (smallQuota) return smallQuota;
-    const secondsLeft = member.readings.secondsToQuota.value;
     const mostlyFree = isMostlyFree(member);
     const reason = findFillReason(context, member);
     const isFull = value >= 1;
-    const fullIn =
-      !isFull && secondsLeft !== undefined && secondsLeft > 0
-        ? `full in about ${formatDuration(secondsLeft)}`
-        : undefined;
+    const forecast = isFull ? undefined : describeForecast(context);
     return {
       about: getSoleMember(support.length === 1 ? [member] : context.view.members),
       confidence: 'high',
       headline: isFull
         ? 'The database has reached its quota.'
-        : fullIn
-          ? `The database will be ${fullIn}.`
-          : `The database is almost full: ${formatRatio(value)} of its quota is used.`,
+        : (forecast?.headline ?? `The database is almost full: ${formatRatio(value)} of its quota is used.`),
+      brief: forecast?.brief,
       effect: isFull
         ? 'Reads work. etcd rejects writes now, or from the next write on.'
         : 'Reads and writes work. At the quota, etcd rejects all writes.',
@@ -139,17 +136,44 @@ export const quotaNearlyFull: CauseDefinition = {
       consequences: spaceChecks,
       evidence: [
         ...describeSpaceUse(context),
-        fullIn && describeGrowth(member),
+        forecast && describeGrowth(member),
         reason?.evidence,
         // A forecast can fire while most of the quota is still free.
         isUrgent ? describeQuotaUse(member) : detail(describeQuotaUse(member)),
         ...context.view.members.flatMap(describeSize).map(detail),
       ],
       against: mostlyFree ? 'not live data: most of the file is unused' : undefined,
-      steps: adviseNearQuota(context, member, isUrgent),
+      steps: [...(forecast?.steps ?? []), ...adviseNearQuota(context, member, isUrgent)],
     };
   },
 };
+
+/** The member that is full first stops all writes. */
+function describeForecast(context: CauseContext) {
+  const { moment, view } = context;
+  const forecasts = view.members.flatMap(
+    ({
+      id,
+      readings: {
+        secondsToQuota: { value },
+      },
+    }) => (value ? { id, seconds: value } : []),
+  );
+  const [first] = forecasts.sort((a, b) => a.seconds - b.seconds);
+  if (first === undefined) return undefined;
+  const { id, seconds } = first;
+  const { rise } = getDataGrowth(moment, id);
+  if (rise === undefined || seconds > maxImminentSeconds)
+    return { headline: `The database will be full in about ${formatDuration(seconds)}.` };
+  const brief = `At this rate, the database is full in ${seconds < 60 ? formatDuration(Math.ceil(seconds)) : `${Math.floor(seconds / 60)} min`}`;
+  const { writers = [], total } = deriveRecentWrites(moment) ?? {};
+  const main = writers.find(({ bytesPerSecond }) => bytesPerSecond > (total?.bytesPerSecond ?? 0) / 2);
+  const reason =
+    main?.writer === undefined
+      ? `it grows by ${formatBytes(rise.perSecond * 60)}/min`
+      : `${main.writer} writes ${formatBytes(main.bytesPerSecond * 60)}/min`;
+  return { headline: `${brief}: ${reason}.`, brief, steps: adviseStopWriter(context, main) };
+}
 
 function adviseNearQuota(context: CauseContext, member: MemberView, isUrgent: boolean): PossibleCause['steps'] {
   const { commands, view, moment } = context;

@@ -5,7 +5,9 @@ import { onHost } from '../../core/step.ts';
 import { findOngoingEpisode } from '../../history/episodes.ts';
 import type { Moment } from '../../history/moment.ts';
 import { countStalls, followsStarvation, minStallSeconds, type Stalls } from '../../history/stalls.ts';
+import type { LoggedStall } from '../../sample/auto-diagnostics.ts';
 import { sumSeries } from '../../sample/series-index.ts';
+import { getPast } from '../../view/past.ts';
 import type { CauseContext, CauseDefinition, PossibleCause } from '../cause-definition.ts';
 import { getFindings } from '../evidence.ts';
 
@@ -42,7 +44,7 @@ function explainStalls(context: CauseContext, matchesAge: (maxSeconds: number) =
     const stalls = support.length > 0 ? countStalls(member.sample) : undefined;
     const set = member.sample.metrics?.set;
     if (stalls === undefined || set === undefined || findOngoingEpisode(moment, member.id)) return [];
-    const logged = moment.sample.diagnostics?.diskStalls?.findLast(
+    const logged = listLoggedStalls(moment).findLast(
       ({ memberId, seconds, at }) =>
         memberId === member.id && seconds > minStallSeconds && at > (member.startedAt ?? 0),
     );
@@ -80,6 +82,14 @@ function explainStalls(context: CauseContext, matchesAge: (maxSeconds: number) =
       ],
     };
   });
+}
+
+function listLoggedStalls(moment: Moment): readonly LoggedStall[] {
+  const { memberId = '', log } = getPast(moment)?.facts ?? {};
+  const stalls = log?.events.flatMap(({ kind, at, seconds = 0 }) =>
+    kind === 'slow-fsync' ? { memberId, at, seconds } : [],
+  );
+  return stalls ?? moment.sample.diagnostics?.diskStalls ?? [];
 }
 
 /** The last sample before the count reached its current value, if that was recent. */

@@ -3,7 +3,7 @@ import { sum } from '../../../util/math.ts';
 import { timings } from '../../core/timings.ts';
 import type { Moment } from '../../history/moment.ts';
 import { getClockOffsetMs } from '../../history/process-start.ts';
-import { getWritesState } from '../../history/write-availability.ts';
+import { findLastWritesChange, getWritesState } from '../../history/write-availability.ts';
 import type { ClusterSample } from '../../sample/sample.ts';
 import type { Facts } from '../../view/facts.ts';
 import { describeShortfall, isOverdue } from '../../view/node-return.ts';
@@ -88,9 +88,8 @@ function measureLeaseAge(sample: ClusterSample): number | undefined {
 
 /** Whether etcd has been able to accept writes for `staleSeconds`. Before the history, only the uptimes show that. */
 function hasBeenWritable({ at, members, quorum }: Facts, moment: Moment): boolean {
-  const changes = moment.changes('writes');
-  const last = changes.at(-1);
-  if (last?.value !== 'ok' || (changes.length > 1 && moment.secondsSince(last) < staleSeconds)) return false;
+  const last = findLastWritesChange(moment);
+  if (getWritesState(moment) !== 'ok' || (last && moment.secondsSince(last) < staleSeconds)) return false;
   const isFailing = members.some(
     ({ readings }) => readings.proposalsFailedPerSecond.value || readings.walFsyncP99.level === 'critical',
   );

@@ -1,10 +1,10 @@
 import { formatDuration, formatValue } from '../../../util/format.ts';
-import { sum } from '../../../util/math.ts';
 import { getSecondsSinceRestart } from '../../history/episodes.ts';
 import type { Moment } from '../../history/moment.ts';
 import { getReadingColumn } from '../../metrics/read-metric.ts';
 import type { LeakRule } from '../../metrics/registry/entry.ts';
 import { type MetricId, metricIds, metricRegistry } from '../../metrics/registry.ts';
+import { isSteadyRise, measureEarlierWalRate, measureRateSinceStart, measureRise } from '../../metrics/steady-rise.ts';
 import { findOutlierBaseline } from '../../view/member-differences.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type Check, lacksMetrics, listMissingMetrics, markUnmeasured } from '../check.ts';
@@ -50,8 +50,10 @@ const warningSeconds = 600;
 const partCount = 6;
 const minRelativeGrowth = 0.1;
 
+type Gauge = LeakRule & { readonly metric: MetricId; readonly minSeconds: number };
+
 /** Gauges that normal load also raises come last. */
-const gauges = metricIds
+const gauges: readonly Gauge[] = metricIds
   .flatMap((metric) => (metricRegistry[metric].leak ? { metric, minSeconds: 0, ...metricRegistry[metric].leak } : []))
   .sort((a, b) => a.minSeconds - b.minSeconds);
 
@@ -67,16 +69,10 @@ export function findLeaks(moment: Moment, member: MemberView, members: readonly 
     const hasGrown = (seconds: number) =>
       now - readAgo(seconds) >= Math.max(minGrowth, minRelativeGrowth * readAgo(seconds)) &&
       isSteadyRise(Array.from({ length: partCount + 1 }, (_, part) => readAgo(seconds - (seconds * part) / partCount)));
-    // A one-off check has too little history, so compare with the other members instead.
-    const isGrowingOutlier =
-      maxSeconds < minWindowSeconds &&
-      maxSeconds === moment.historySeconds() &&
-      minSeconds === 0 &&
-      now - readAgo(minWindowSeconds) > (minGrowth * Math.max(maxSeconds, 5)) / minWindowSeconds &&
-      findOutlierBaseline(member, members, metric) !== undefined;
-    const seconds = isGrowingOutlier
-      ? Math.ceil(maxSeconds)
-      : windows.find((window) => window >= minSeconds && window <= maxSeconds && hasGrown(window));
+    const watched = windows.find((window) => window >= minSeconds && window <= maxSeconds && hasGrown(window));
+    const isEarly = maxSeconds < firstWindowSeconds && maxSeconds === moment.historySeconds();
+    const early = watched === undefined && isEarly ? findEarlyLeak(moment, gauge, member, members) : undefined;
+    const seconds = watched ?? (early && Math.ceil(early.seconds));
     if (seconds === undefined) return [];
     const { title, unit } = metricRegistry[metric];
     const growth = `by ${formatValue(now - readAgo(seconds), unit)} to ${formatValue(now, unit)}`;
@@ -84,9 +80,26 @@ export function findLeaks(moment: Moment, member: MemberView, members: readonly 
   });
 }
 
-/** Whether every step is at least a third of the mean step. */
-function isSteadyRise(values: readonly number[]): boolean {
-  const steps = values.slice(1).map((value, index) => value - (values[index] ?? value));
-  const mean = sum(steps) / steps.length;
-  return steps.every((step) => step >= mean / 3);
+/** Until the history is this long, the time before it stands in for the rest of this window. */
+const firstWindowSeconds = 120;
+/** etcd holds a write in its raft log, in its database and in the garbage of both. */
+const memoryPerWalByte = 3;
+
+/**
+ * A gauge that rises now is a leak if it would reach the minimum within the first window, and was already rising: it is
+ * far above that of the other members, or has risen as fast since the start, or the WAL had the writes for it.
+ */
+function findEarlyLeak(moment: Moment, gauge: Gauge, member: MemberView, members: readonly MemberView[]) {
+  const { metric, minGrowth, minSeconds } = gauge;
+  const values = moment.column(getReadingColumn(metric), member.id);
+  const rise = measureRise(moment, ({ sampleNumber }) => values.at(sampleNumber), firstWindowSeconds);
+  if (rise === undefined || minSeconds > firstWindowSeconds) return undefined;
+  const now = member.readings[metric].value ?? 0;
+  const earlierRate = Math.max(
+    minSeconds === 0 && findOutlierBaseline(member, members, metric) !== undefined ? Infinity : 0,
+    measureRateSinceStart(moment, member.id, now, firstWindowSeconds),
+    metric === 'residentBytes' ? memoryPerWalByte * measureEarlierWalRate(moment, firstWindowSeconds) : 0,
+  );
+  const growth = Math.min(rise.perSecond, earlierRate) * firstWindowSeconds;
+  return growth >= Math.max(minGrowth, minRelativeGrowth * (now - growth)) ? rise : undefined;
 }

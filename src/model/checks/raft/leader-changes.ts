@@ -1,13 +1,9 @@
 import { formatDuration, formatTimes, plural } from '../../../util/format.ts';
 import { inEtcdArg } from '../../core/step.ts';
+import { leaderChangeFamily } from '../../history/past/elections.ts';
 import { sumSeries } from '../../sample/series-index.ts';
 import { minLeaderLosses } from '../../view/leader-contact.ts';
-import {
-  countLeaderChanges,
-  leaderChangeFamily,
-  leaderChangeThreshold,
-  measureStableSeconds,
-} from '../../view/leadership.ts';
+import { countLeaderChanges, leaderChangeThreshold, measureStableSeconds } from '../../view/leadership.ts';
 import type { MemberView } from '../../view/view.ts';
 import {
   type Check,
@@ -55,11 +51,12 @@ export const leaderChangesCheck: Check = {
     const withoutApi = markUnmeasuredIfNoApi(facts);
     if ('text' in withoutApi) return withoutApi;
     const { warning = Infinity, critical = Infinity } = getThresholds(context);
-    const historySeconds = context.moment.historySeconds();
-    if (historySeconds >= windowSeconds) return [];
+    const { moment } = context;
+    const knownSeconds = moment.firstAfterGap === 0 ? facts.leader.coveredSeconds : moment.historySeconds();
+    if (knownSeconds >= windowSeconds) return [];
     const threshold = Math.max(1, Math.min(warning, critical));
     if (facts.members.some((member) => hasFewerTotalChanges(member, threshold))) return [];
-    return markUnmeasured(windowSeconds - historySeconds);
+    return markUnmeasured(windowSeconds - knownSeconds);
   },
 };
 

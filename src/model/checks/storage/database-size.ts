@@ -57,6 +57,8 @@ export const fragmentationCheck: Check = {
 const hourSeconds = 3600;
 /** Below this share of the quota the finding is never critical: a new cluster grows fast at first and then stops. */
 const minCriticalQuotaRatio = 0.5;
+/** A rise that lasts this long is more than a burst, so its alert does not wait. */
+const minRiseSeconds = 25;
 
 export const growthForecastCheck: Check = {
   id: 'growth-forecast',
@@ -66,7 +68,7 @@ export const growthForecastCheck: Check = {
   runbook: 'database-full',
   diagnostic: 'writers',
   chart: 'database',
-  inputs: 'dbInUseBytes over ten minutes to four hours, quotaBytes',
+  inputs: 'dbInUseBytes over up to four hours, the write rate in the local WAL, quotaBytes',
   thresholdNote: 'seconds until full',
   levels: { warning: 24 * hourSeconds, critical: hourSeconds, below: true },
   forSeconds: 60,
@@ -77,17 +79,21 @@ export const growthForecastCheck: Check = {
     const growth = getDataGrowth(context.moment, member.id);
     const forecast = forecastQuota(growth, inUse, quota);
     if (!forecast) return undefined;
-    const { seconds, soonest, latest } = forecast;
+    const { seconds, soonest, latest, perSecond, rise } = forecast;
     const thresholds = { ...context.thresholds, ...context.getLevels('secondsToQuota') };
     const canBeCritical = inUse / quota >= minCriticalQuotaRatio;
     // Use the optimistic estimate, because one burst in a quiet history can produce a misleading slope.
     const breach = findBreachedLevel(latest, canBeCritical ? thresholds : { ...thresholds, critical: undefined });
     if (!breach) return undefined;
+    const range = rise ? '' : ` (${formatDuration(soonest)} to ${formatDuration(latest)})`;
+    // A rise that the first sample already had is not known to be a burst.
+    const hasLasted = rise && rise.seconds >= Math.min(minRiseSeconds, context.moment.historySeconds());
     return {
       ...breach,
+      ...(hasLasted && { hasLasted }),
       value: seconds,
       unit: 'seconds',
-      text: `database full in ${formatDuration(seconds)} (${formatDuration(soonest)} to ${formatDuration(latest)}) at ${formatBytes((growth.perSecond ?? 0) * 60)}/min; quota ${formatBytes(quota)}`,
+      text: `database full in ${formatDuration(seconds)}${range} at ${formatBytes(perSecond * 60)}/min; quota ${formatBytes(quota)}`,
       remedy: sharedRemedies['growth-forecast'],
       source: 'etcd mixin etcdExcessiveDatabaseGrowth (four hours ahead)',
     };

@@ -23,8 +23,8 @@ import { createSpanTracker } from './spans.ts';
 
 /** One row of a report's timeline: an event of the screen, a member's episode, or a state of the whole cluster. */
 export type PeriodRow = Pick<TimelineEntry, 'at' | 'endedAt' | 'severity' | 'text' | 'shorter' | 'short' | 'cause'> & {
-  /** An `alert` is a problem that was never the headline. */
-  readonly kind: TimelineEntry['kind'] | 'episode' | 'state' | 'alert';
+  /** An `alert` is a problem that was never the headline. An `earlier` row was over before the first sample. */
+  readonly kind: TimelineEntry['kind'] | 'episode' | 'state' | 'alert' | 'earlier';
   /** The duration is a lower bound. */
   readonly isPartial?: boolean | undefined;
   /** The worst state, and the headline that was shown longest, while the screen's first line was about this row. */
@@ -183,6 +183,7 @@ const blankRow: PeriodRow = { kind: 'state', at: 0, severity: 'critical', text: 
 function toRows({ id, events, preexisting, ...entry }: TimelineEntry, moment: Moment): [string, PeriodRow][] {
   const kind = entry.kind === 'note' && events[0]?.alertKey !== undefined ? 'alert' : entry.kind;
   const memberId = events.find(({ step }) => step !== undefined)?.subject;
+  if (entry.source !== undefined) return [[id, { ...entry, shorter: entry.shorter, kind: 'earlier' }]];
   if (!entry.isDowntime) return [[id, { ...entry, shorter: entry.shorter, kind, memberId, isPartial: preexisting }]];
   return events
     .filter(({ category }) => category === 'leader')

@@ -1,0 +1,122 @@
+import { timings } from '../../core/timings.ts';
+import { isLearner, seesLeader } from '../../sample/access.ts';
+import type { LogEvent } from '../../sample/past-sample.ts';
+import { findHighestStatus, findReportedLeader } from '../../sample/raft-status.ts';
+import type { ClusterSample } from '../../sample/sample.ts';
+import { sumSeries } from '../../sample/series-index.ts';
+import { getLocalStartTime } from '../process-start.ts';
+import type { PastEvidence, PastSource } from './evidence.ts';
+import { walClockErrorMs } from './wal-clock.ts';
+
+/** The WAL has no member IDs for an election, so only the winner of the current term is known from it. */
+export type PastElection = {
+  readonly at: number;
+  /** The time on the WAL's clock. */
+  readonly walAt?: number | undefined;
+  readonly term: number;
+  readonly fromId: string | undefined;
+  readonly toId: string | undefined;
+  /** The log shows that the leader handed over, or that an election timeout passed. Otherwise neither is set. */
+  readonly isTransfer?: boolean | undefined;
+  readonly isFailover?: boolean | undefined;
+  readonly source: PastSource;
+};
+
+export const leaderChangeFamily = 'etcd_server_leader_changes_seen_total';
+
+/** Returns the elections, oldest first, and the time from which none is missing. */
+export function listPastElections(evidence: PastEvidence): { elections: readonly PastElection[]; from: number } {
+  const { facts, clock, span, sample } = evidence;
+  const logged = readLoggedElections(evidence.logged);
+  const current = findReportedLeader(sample);
+  if (current.state === 'leader' && current.term !== undefined) logged.winners.set(Number(current.term), current.id);
+  const byTerm = new Map(logged.elections.map((election) => [election.term, election]));
+  for (const event of facts.wal?.events ?? []) {
+    const { kind, term = 0 } = event;
+    const walAt = kind === 'election' ? clock?.dateEvent(event) : undefined;
+    if (walAt === undefined) continue;
+    const known = byTerm.get(term);
+    // A member that was away logs an election only when it learns of it.
+    const isLogExact = (known?.isFailover || known?.isTransfer) && known.at <= walAt + walClockErrorMs;
+    const dated = isLogExact ? known : ({ at: Math.min(walAt, span.to), source: 'wal' } as const);
+    byTerm.set(term, { fromId: undefined, ...known, ...dated, walAt, term, toId: logged.winners.get(term) });
+  }
+  const elections = [...byTerm.values()].sort((a, b) => a.term - b.term);
+  const logFrom = Math.max(facts.log?.from ?? Infinity, logged.from);
+  const filesFrom = isLocalMemberCurrent(evidence) ? Math.min(findWalReach(evidence), logFrom) : Infinity;
+  return {
+    elections: elections.map((one, index) => ({ ...one, fromId: one.fromId ?? elections[index - 1]?.toId })),
+    from: Math.max(span.from, Math.min(span.to, filesFrom, findStableSince(sample))),
+  };
+}
+
+/** The first tick after which the WAL has every entry, and a time for each election. */
+function findWalReach({ facts: { wal }, clock }: PastEvidence): number {
+  const unknown = wal?.events.findLast(
+    (event) => event.kind === 'hole' || (event.kind === 'election' && clock?.dateEvent(event) === undefined),
+  );
+  return wal?.ticks.find(([at]) => at > (unknown?.at ?? -Infinity))?.[0] ?? Infinity;
+}
+
+/** The files of a member that is down or cut off lack the latest elections. */
+function isLocalMemberCurrent({ facts, sample }: PastEvidence): boolean {
+  const member = sample.members.find(({ id }) => id === facts.memberId);
+  if (member === undefined || !seesLeader(member)) return false;
+  return member.status === undefined || member.status.term === findHighestStatus(sample, 'raftIndex')?.term;
+}
+
+/** `from` is set if the member found a leader after its start, and the log does not show whether that one was new. */
+function readLoggedElections(events: readonly LogEvent[]) {
+  const elections: PastElection[] = [];
+  const winners = new Map<number, string | undefined>();
+  let last: { readonly id: string | undefined; readonly term?: number } | undefined;
+  let recent: LogEvent[] = [];
+  let from = 0;
+  for (const event of events) {
+    recent.push(event);
+    const { kind, at, memberId: toId, term = 0 } = event;
+    if (kind === 'leader-lost') last ??= { id: toId };
+    if (kind !== 'leader') continue;
+    const has = (other: LogEvent['kind']) => recent.some((one) => one.kind === other);
+    const hasVoted = recent.some((one) => one.kind === 'vote' && one.term === term);
+    // The first leader of a cluster has term 2, unless a vote was split.
+    const isNewCluster = term <= 2 || (has('start') && !has('restart'));
+    const hasChanged = last === undefined ? hasVoted : last.id !== toId || (last.term ?? (hasVoted ? 0 : term)) < term;
+    if (hasChanged && !isNewCluster)
+      elections.push({ at, term, fromId: last?.id, toId, source: 'log', ...classifyElection(recent, hasVoted) });
+    if (last === undefined && !hasVoted) from = at;
+    winners.set(term, toId);
+    last = { id: toId, term };
+    recent = [];
+  }
+  return { elections, winners, from };
+}
+
+/** `events` ends with the new leader. */
+function classifyElection(events: readonly LogEvent[], hasVoted: boolean): Partial<PastElection> {
+  const end = events.at(-1)?.at ?? 0;
+  const last = events.filter(({ at }) => at >= end - timings.failoverSeconds * 1000);
+  const lostAt = events.find(({ kind }) => kind === 'leader-lost')?.at ?? end;
+  if (end - lostAt >= 1000 || last.some(({ kind }) => kind === 'pre-vote')) return { isFailover: true };
+  // etcd 3.4 has no pre-vote by default, so a transfer is assumed only if the member had lost no peer.
+  const isQuiet = last.every(({ kind }) => kind !== 'peer-closed' && kind !== 'peer-timeout' && kind !== 'start');
+  return hasVoted && isQuiet ? { isTransfer: true } : {};
+}
+
+/**
+ * A voter that has counted one leader change has known only the current leader. If that is true of a majority, there
+ * was no election since the last of them had time to find it. Returns Infinity otherwise.
+ */
+export function findStableSince(sample: Pick<ClusterSample, 'members' | 'unasked'>): number {
+  const { members, unasked = [] } = sample;
+  const voters = members.filter((member) => !isLearner(member));
+  const starts = voters.flatMap(({ metrics }) =>
+    metrics && sumSeries(metrics.set, leaderChangeFamily) === 1 ? (getLocalStartTime(metrics) ?? []) : [],
+  );
+  const leader = findReportedLeader(sample);
+  const leaderStart = getLocalStartTime(
+    members.find(({ id }) => leader.state === 'leader' && id === leader.id)?.metrics,
+  );
+  const majorityStart = starts.sort((a, b) => a - b)[Math.floor((voters.length + unasked.length) / 2)] ?? Infinity;
+  return Math.max(majorityStart, leaderStart ?? 0) + timings.startSeconds * 1000;
+}

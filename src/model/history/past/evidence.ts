@@ -1,0 +1,55 @@
+import type { LogEvent, PastSample } from '../../sample/past-sample.ts';
+import type { ClusterSample } from '../../sample/sample.ts';
+import type { WalClock, WallSpan } from './wal-clock.ts';
+
+/** Where etcdoc read about something that it did not watch. */
+export type PastSource = 'log' | 'wal' | 'start-time';
+
+export type PastEvidence = {
+  /** The window, which ends with the first sample. */
+  readonly span: WallSpan;
+  readonly facts: PastSample;
+  /** The sample that has the facts. */
+  readonly sample: ClusterSample;
+  readonly clock: WalClock | undefined;
+  /** The events of the log within the window. */
+  readonly logged: readonly LogEvent[];
+};
+
+/** A period in which the local member had no leader. `to` is Infinity if it lasts until the first sample. */
+export type LeaderlessSpan = WallSpan & {
+  /** The member was starting, so the period can have begun earlier. */
+  readonly followsStart: boolean;
+  /** It took part in the election that ended the period, rather than finding a leader that the others had. */
+  readonly hasVoted: boolean;
+  readonly winnerId?: string | undefined;
+  /** By how much the term rose. Without pre-vote, a member raises it with each election that it cannot win. */
+  readonly terms: number;
+};
+
+export function listLeaderlessSpans(logged: readonly LogEvent[]): readonly LeaderlessSpan[] {
+  const spans: LeaderlessSpan[] = [];
+  let open: { readonly from: number; readonly followsStart: boolean; readonly term: number | undefined } | undefined;
+  let lastTerm: number | undefined;
+  let votedTerm: number | undefined;
+  for (const { kind, at, term, memberId: winnerId } of logged) {
+    if (kind === 'vote') votedTerm = term;
+    else if (kind === 'stop') open = undefined;
+    else if (kind === 'start') open = { from: at, followsStart: true, term: lastTerm };
+    else if (kind === 'leader-lost') open ??= { from: at, followsStart: false, term };
+    else if (kind === 'leader') {
+      if (open)
+        spans.push({
+          ...open,
+          to: at,
+          winnerId,
+          hasVoted: votedTerm === term,
+          terms: (term ?? 0) - (open.term ?? term ?? 0),
+        });
+      open = undefined;
+      lastTerm = term;
+      votedTerm = undefined;
+    }
+  }
+  return open ? [...spans, { ...open, to: Infinity, hasVoted: false, terms: 0 }] : spans;
+}

@@ -1,0 +1,289 @@
+import { join } from 'node:path';
+import { describe, expect, test } from 'vitest';
+import { createNotifier } from '../../../src/model/alerts/notifier.ts';
+import { createMonitor, screenOptions } from '../../../src/model/monitor.ts';
+import type { LogEvent, PastSample, WalEvent, WalTick } from '../../../src/model/sample/past-sample.ts';
+import type { ClusterSample } from '../../../src/model/sample/sample.ts';
+import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
+import { assessCluster } from '../../../src/model/summary/verdict.ts';
+import { createPeriod } from '../../../src/model/timeline/period/period.ts';
+import { summarizePeriod } from '../../../src/report/period/summary.ts';
+import { replayOpening } from '../../oracle/late-opening.ts';
+import { type MemberPlans, simulateSamples } from '../causes/views.ts';
+import { makePage, makeWrites, type Page, startTimeMs, toMemberId } from '../samples.ts';
+
+const ago = (seconds: number) => startTimeMs - seconds * 1000;
+const [a, b, c] = ['a', 'b', 'c'].map(toMemberId);
+const term = 9;
+
+const logged = (...events: (readonly [number, LogEvent['kind'], (string | undefined)?, number?])[]): PastSample => ({
+  memberId: c,
+  log: {
+    from: ago(900),
+    events: events.map(([age, kind, memberId, term]) => ({ at: ago(age), kind, memberId, term })),
+  },
+});
+
+/** Five writes per second for 15 minutes, except between the two ages of a pause. */
+function written(pause: readonly [number, number], ...events: (Omit<WalEvent, 'at'> & { age: number })[]): PastSample {
+  const ages = Array.from({ length: 900 }, (_, index) => 900 - index).filter(
+    (age) => age >= pause[0] || age <= pause[1],
+  );
+  const ticks = ages.map((age): WalTick => [ago(age), 5, 3000]);
+  const writers = [
+    { ...makeWrites([{ resource: 'leases', writer: 'kubelet', puts: 50 }], { seconds: 10 }), at: ago(0) },
+  ];
+  return {
+    memberId: c,
+    wal: { ticks, writers, events: events.map(({ age, ...event }) => ({ ...event, at: ago(age) })) },
+  };
+}
+
+/** The facts arrive with the second sample. */
+const addPast = (samples: readonly ClusterSample[], past: PastSample) =>
+  samples.map((sample, index) => ({
+    ...sample,
+    members: sample.members.map((one) => ({ ...one, status: one.status && { ...one.status, term: BigInt(term) } })),
+    writes: makeWrites([], { seconds: index === 0 ? 0 : 2 }),
+    ...(index === 1 && { diagnostics: { past } }),
+  }));
+
+function open(past: PastSample, plans: MemberPlans = () => ({}), seconds = 4) {
+  const monitor = createMonitor(screenOptions);
+  const views = addPast(simulateSamples(seconds, plans), past).map((sample) => monitor.push(sample));
+  const view = views.at(-1);
+  if (view === undefined) throw new Error('no sample');
+  const entries = (view.timeline ?? []).filter(({ source }) => source !== undefined).map(({ text }) => text);
+  const { badge, headline } = getDiagnosis(view);
+  return { monitor, views, view, entries, line: `${badge.label} ${headline}` };
+}
+
+const startedAgo =
+  (age: number, page: Page = {}) =>
+  (seconds: number) => ({
+    page: makePage(seconds, { process_start_time_seconds: ago(age) / 1000, ...page }),
+  });
+
+const quorumLoss = logged(
+  [160, 'peer-closed', a],
+  [160, 'peer-closed', b],
+  [155, 'leader-lost', b, term - 1],
+  [124, 'peer-back', a],
+  [124, 'peer-back', b],
+  [122, 'vote', undefined, term],
+  [122, 'leader', a, term],
+);
+const restarted: MemberPlans = (seconds) => ({ a: startedAgo(125)(seconds), b: startedAgo(125)(seconds) });
+
+describe('an outage that is over', () => {
+  test('is on line 1, in the events and in the counter, and the cluster is healthy', () => {
+    const { line, entries, view } = open(quorumLoss, restarted);
+    expect(line).toBe('HEALTHY 3/3 members up. Quorum was lost for 38s, until 2m ago.');
+    expect(entries).toEqual([
+      'a and b down 36s (log of c)',
+      'quorum lost for 38s; a and b down 36s; writes stopped (log of c)',
+    ]);
+    expect(view.leader).toMatchObject({ changes: 1, coveredSeconds: 904 });
+    expect(assessCluster(view, 'warning').exitCode).toBe(0);
+  });
+
+  test('sends no notification', () => {
+    const notifier = createNotifier(3600);
+    const { views } = open(quorumLoss, restarted, 120);
+    expect(views.flatMap((view) => notifier.update(view, view.at, () => true).changes)).toEqual([]);
+  });
+
+  test('is not part of the view of an earlier sample', () => {
+    const { monitor, views } = open(quorumLoss, restarted);
+    expect(monitor.viewAt(0)).toEqual(views[0]);
+    expect(views[0]?.leader).toMatchObject({ changes: 0, coveredSeconds: 0 });
+  });
+
+  test('is in a report', () => {
+    const { monitor, views } = open(quorumLoss, restarted);
+    const period = createPeriod();
+    for (const number of views.keys()) period.add(monitor, number);
+    const result = period.result();
+    expect(result && summarizePeriod(result)).toMatch(/Before the first sample, at 13:57:20: quorum was lost\.$/);
+  });
+
+  test('leaves line 1 after 15 minutes', () => {
+    expect(open(quorumLoss, restarted, 780).line).toBe('HEALTHY 3/3 members up. Tolerates 1 failure.');
+  });
+
+  test('is found in the WAL alone', () => {
+    const events = [
+      { kind: 'election', term },
+      ...[a, b].map((memberId) => ({ kind: 'restart', memberId }) as const),
+    ] as const;
+    const { entries } = open(written([160, 122], ...events.map((event) => ({ ...event, age: 160 }))), () => ({
+      a: { page: false },
+      b: { page: false },
+    }));
+    expect(entries).toEqual([
+      'a and b restarted (WAL of c)',
+      'quorum lost for 37s; a and b restarted; writes stopped (WAL of c)',
+    ]);
+  });
+
+  const withoutLeader = logged(
+    [155, 'leader-lost', b, term - 1],
+    [122, 'vote', undefined, term],
+    [122, 'leader', a, term],
+  );
+
+  test('names the voters that did not respond, although the log has no line about them', () => {
+    const { entries } = open({ ...written([156, 122], { kind: 'election', term, age: 156 }), ...withoutLeader });
+    expect(entries).toContain('quorum lost for 33s; no response from a and b; writes stopped (log of c)');
+  });
+
+  test('is not claimed from a vote alone, because the request can have been delayed', () => {
+    expect(open(withoutLeader).entries).toEqual(['c was without a leader: lasted 33s; leader moved to a (log of c)']);
+  });
+
+  test('moves with the clock if that is set', () => {
+    const monitor = createMonitor(screenOptions);
+    const samples = simulateSamples(10, restarted, (seconds) => ({ wallOff: seconds > 5 ? -3600 : 0 }));
+    const view = addPast(samples, quorumLoss)
+      .map((sample) => monitor.push(sample))
+      .at(-1);
+    expect(view?.leader).toMatchObject({ changes: 1, firstChangeAt: ago(122 + 3600) });
+    expect(view && getDiagnosis(view).headline).toContain('until 2m ago');
+  });
+});
+
+describe('without a log or a WAL', () => {
+  const totals = (puts: number) => ({ etcd_debugging_mvcc_current_revision: 5001, etcd_mvcc_put_total: puts });
+  const start =
+    (page: Page): MemberPlans =>
+    (seconds) => ({ b: startedAgo(70, page)(seconds), c: startedAgo(72, page)(seconds) });
+
+  test('members that started with data have restarted', () => {
+    const { line, view } = open({}, start(totals(300)));
+    expect(line).toBe('HEALTHY 3/3 members up. b and c restarted 1m ago.');
+    expect(view.findings.filter(({ check }) => check === 'member-restarted')).toHaveLength(2);
+  });
+
+  test.each([
+    ['that have applied every write', totals(5000)],
+    ['that got a snapshot', { ...totals(300), 'etcd_network_snapshot_receive_inflights_total{From="1"}': 0 }],
+  ])('members %s can be new', (_, page) => {
+    const { line, entries } = open({}, start(page));
+    expect(line).toBe('HEALTHY 3/3 members up. Tolerates 1 failure.');
+    expect(entries).toEqual(['b and c started (uptime)']);
+  });
+
+  test.each([
+    [1, 904],
+    [2, 4],
+  ])('members that have counted %i leader changes prove a counter of 0 for %i s', (count, coveredSeconds) => {
+    const member = startedAgo(86_400, { etcd_server_leader_changes_seen_total: count });
+    const { view } = open({}, (seconds) => ({ a: member(seconds), b: member(seconds), c: member(seconds) }));
+    expect(view.leader).toMatchObject({ changes: 0, coveredSeconds });
+  });
+});
+
+describe('nothing is invented', () => {
+  test('for a pause of the writers', () => {
+    expect(open(written([400, 100])).entries).toEqual([]);
+  });
+
+  test.each([
+    ['known', (seconds: number) => ({ b: startedAgo(91)(seconds) })],
+    ['unknown', () => ({ b: { page: false as const } })],
+  ])('for a learner that repeats its announcement, and whose start time is %s', (_, plans) => {
+    const past = written([0, 0], { kind: 'join', memberId: b, age: 90 }, { kind: 'restart', memberId: b, age: 83 });
+    expect(open(past, plans).entries).toEqual([expect.stringMatching(/^b started /)]);
+  });
+
+  test('for a leadership transfer during such a pause', () => {
+    const transfer = logged([300, 'vote', undefined, term], [300, 'leader-lost', b, term], [300, 'leader', a, term]);
+    const wal = written([400, 100], { kind: 'election', term, age: 400 });
+    for (const past of [wal, { ...wal, ...transfer }]) {
+      const { line, view } = open(past);
+      expect(line).toBe('HEALTHY 3/3 members up. Tolerates 1 failure.');
+      expect(view.leader.changes).toBe(1);
+    }
+  });
+
+  test('about the peers of a member that was cut off', () => {
+    const { entries } = open(
+      logged(
+        [500, 'vote', undefined, term],
+        [500, 'leader', a, term],
+        [160, 'peer-timeout', a],
+        [160, 'peer-timeout', b],
+        [158, 'leader-lost', a, term],
+        [130, 'peer-back', a],
+        [130, 'peer-back', b],
+        [130, 'leader', a, term],
+      ),
+    );
+    expect(entries).toEqual(['c was cut off: lasted 35s (log of c)', 'leader changed: a elected (log of c)']);
+  });
+
+  test('about the peers of a member that was paused', () => {
+    const timeouts = [a, b].map((id) => [100, 'peer-timeout', id] as const);
+    expect(open(logged(...timeouts, [99.9, 'peer-back', a], [99.9, 'peer-back', b])).entries).toEqual([]);
+  });
+
+  test('about the elections that the log of a member that is down cannot have', () => {
+    expect(open(logged(), () => ({ a: { page: false }, c: 'down' })).view.leader.coveredSeconds).toBe(4);
+  });
+});
+
+test('a stalled fsync is dated by the log', () => {
+  const past: PastSample = {
+    memberId: c,
+    log: { from: ago(900), events: [{ kind: 'slow-fsync', at: ago(60), seconds: 3 }] },
+  };
+  const stalled = { etcd_disk_wal_fsync_duration_seconds: { 0.002: 9000, 2.048: 0, 4.096: 1, Infinity: 0 } };
+  const { line } = open(past, (seconds) => ({ c: { page: makePage(seconds, stalled) } }));
+  expect(line).toBe('NOTICE c works now, but its fsync stalled once, 1m04s ago.');
+});
+
+test('a planned reboot is only an event', () => {
+  const cordons = written([0, 0], { kind: 'cordon', node: 'b', age: 300 }, { kind: 'uncordon', node: 'b', age: 90 });
+  const past = { ...cordons, ...logged([200, 'peer-closed', b], [150, 'peer-back', b]) };
+  const { line, entries } = open(past, (seconds) => ({ b: startedAgo(151)(seconds) }));
+  expect(line).toBe('HEALTHY 3/3 members up. Tolerates 1 failure.');
+  expect(entries).toEqual(['b restarted while cordoned: down 50s (log of c)']);
+});
+
+test('a crash loop warns as if it had been watched', () => {
+  const exits = [65, 45, 25, 5].map((age) => ({ kind: 'restart', memberId: b, age }) as const);
+  expect(open(written([0, 0], ...exits), (seconds) => ({ b: startedAgo(5)(seconds) })).line).toBe(
+    'AT RISK b keeps restarting.',
+  );
+});
+
+test('frequent elections warn as if they had been watched', () => {
+  const elections = [70, 50, 30, 10].map((age, index) => ({ kind: 'election', term: term - 3 + index, age }) as const);
+  const { view } = open(written([0, 0], ...elections));
+  expect(view.findings).toContainEqual(expect.objectContaining({ check: 'leader-changes', severity: 'warning' }));
+});
+
+test('the WAL fills the write chart and the writers, and no latency', () => {
+  const { monitor, view } = open(written([40, 19]));
+  const chart = (metric: 'writesPerSecond' | 'walFsyncP99') =>
+    monitor.trend({ metric, memberId: a ?? '', columns: 7, secondsPerColumn: 10 }).values.slice(0, -1);
+  expect(chart('writesPerSecond')).toEqual([5, 5, 0.5, 0, 4.5, 5]);
+  expect(chart('walFsyncP99')).toEqual(Array(6).fill(undefined));
+  expect(view.writes).toMatchObject({ seconds: 14, writers: [{ writer: 'kubelet' }] });
+});
+
+// Under real kubelets, cp-2 and cp-3 joined as learners at 17:51, and lost power from 17:55:17 for 40 seconds.
+test.each(
+  ['survivor', 'rebooted'].flatMap((node) => ['log and WAL', 'only the WAL'].map((variant) => [node, variant])),
+)('the %s node knows of a real loss of quorum from %s', async (node, variant = '') => {
+  const view = await replayOpening(
+    join(import.meta.dirname, `../../fixtures/past/kubelets-${node}.ndjson.gz`),
+    variant,
+  );
+  expect(getDiagnosis(view).headline).toMatch(
+    /^3\/3 members up\. Quorum was lost for (3[5-9]|4[0-2])s, until 2m ago\.$/,
+  );
+  expect(view.timeline?.filter(({ severity }) => severity !== 'info').map(({ text }) => text)).toEqual([
+    expect.stringContaining('; cp-2 and cp-3 restarted; writes stopped'),
+  ]);
+});
