@@ -27,17 +27,17 @@ export function createGarbageCollection(collect = getBunGc(), clock = () => perf
   };
 }
 
-/** Parsing leaves several times the input's size as garbage, which only a full collection frees. */
+/** Parsing leaves at least the input's size as garbage, and Bun lets 80 MB of it accumulate. */
 const collectEveryBytes = 1024 * 1024;
 
-/** Returns a function to call with the size of each chunk of a large input. */
-export function createInputCollection(): (bytes: number) => void {
+/** Returns a function to call with the size of each chunk of a large input. Parsed text needs full collections. */
+export function createInputCollection(kind: 'young' | 'full'): (bytes: number) => void {
   let uncollected = 0;
   return (bytes) => {
     uncollected += bytes;
     if (uncollected < collectEveryBytes) return;
     uncollected = 0;
-    getBunGc()?.(true);
+    getBunGc()?.(kind === 'full');
   };
 }
 

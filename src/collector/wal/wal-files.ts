@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { toDisposable } from '../../system/disposable.ts';
+import { createInputCollection } from '../../system/garbage-collection.ts';
 import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
 import { clamp } from '../../util/math.ts';
 import { createRecordParser, walChunkBytes } from '../etcd-files/record-parser.ts';
@@ -18,6 +19,7 @@ export const listSegments = async (directory: string): Promise<string[]> =>
 export async function openSegment(directory: string, name: string) {
   const file = await guardedFs.open(join(directory, name));
   const { next, getOffset, isPartial, erase, ...parser } = createRecordParser();
+  const collectGarbage = createInputCollection('young');
   let isAtEof = false;
   let lastOffset = 0;
   let readBytes = 0;
@@ -26,6 +28,7 @@ export async function openSegment(directory: string, name: string) {
   const hasMore = () => parser.neededBytes() > 0 && !isAtEof;
 
   const load = async () => {
+    collectGarbage(getOffset() - lastOffset);
     // A damaged length can be any number.
     const fitsInFile =
       parser.neededBytes() <= walChunkBytes || getOffset() + parser.neededBytes() <= (await file.stat()).size;

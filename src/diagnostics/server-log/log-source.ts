@@ -140,7 +140,7 @@ async function readLog(content: LogContent, origin: WatchedOrigin, signal: Abort
   const { mtimeMs, formats = [] } = content;
   let failure: unknown;
   let endsWithNewline = true;
-  const collectGarbage = createInputCollection();
+  const collectGarbage = createInputCollection('full');
   async function* readChunks(): AsyncGenerator<Buffer, void> {
     try {
       for await (const chunk of content.bytes) {
