@@ -32,6 +32,8 @@ jobs:
           - npm run oracle -- --members 5
           - npm run oracle -- --wide
           - npm run oracle -- --failpoints
+          - npm run oracle -- --past
+          - npm run oracle -- --steady
           - npm run oracle:mistakes
     uses: ./.github/workflows/run.yml
     with:

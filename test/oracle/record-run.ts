@@ -5,6 +5,7 @@ import { killChild, startChild } from '../lab/children.ts';
 import { startCluster } from '../lab/cluster.ts';
 import { kill9, pause, restart, resume, terminate } from '../lab/faults.ts';
 import type { FieldDisk } from '../lab/field-disks.ts';
+import { startKubernetesLoad } from '../lab/kubernetes-load.ts';
 import { createFakeKubernetes } from '../lab/kubernetes-nodes.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';
 import { moveLeader, waitForLeader } from '../lab/leadership.ts';
@@ -14,6 +15,7 @@ import { eventually, sleep } from '../lab/wait.ts';
 import { createSeededRandom } from '../recovery/scenario.ts';
 import { startClients } from './clients.ts';
 import { failpointFlags, failpointSchedule } from './failpoint-faults.ts';
+import { recordOpenings } from './late-opening.ts';
 import { type AppliedFault, type FaultKind, runFiles, type Truth } from './truth.ts';
 
 export type RunOptions = {
@@ -86,10 +88,34 @@ const wideSchedule: readonly ScheduledFault[] = [
   }),
 ];
 
-const schedules = { single: schedule, wide: wideSchedule, failpoints: failpointSchedule };
+const pastFaults: readonly (readonly [FaultKind, 'leader' | 'follower'])[] = [
+  ['planned-reboot', 'leader'],
+  ['restart', 'follower'],
+  ['kill', 'leader'],
+  ['crash', 'follower'],
+  ['quorum-lost', 'leader'],
+  ['quorum-lost', 'follower'],
+  ['hung-disk', 'leader'],
+  ['move-leader', 'follower'],
+  ['freeze', 'leader'],
+  ['peer-firewall', 'leader'],
+  ['peer-firewall', 'follower'],
+  ['freeze', 'follower'],
+  ['slow-disk', 'follower'],
+];
+
+const pastSchedule = pastFaults.flatMap(([kind, role]) =>
+  schedule
+    .filter((one) => one.kind === kind)
+    .map((one) => ({ ...one, role }))
+    .slice(0, 1),
+);
+
+const schedules = { single: schedule, wide: wideSchedule, failpoints: failpointSchedule, past: pastSchedule };
 
 /** Records every fault once, in a seeded order, on real members with RKE2's raft timeouts. */
-export async function recordRun({ seed, members, disk, program, directory, faults }: RunOptions): Promise<void> {
+export async function recordRun(options: RunOptions): Promise<void> {
+  const { seed, members, disk, program, directory, faults } = options;
   const names = Array.from({ length: members }, (_, index) => `cp-${index + 1}`);
   const timeouts = { heartbeatMs: 500, electionMs: 5000 };
   const cluster = await startCluster({
@@ -97,14 +123,26 @@ export async function recordRun({ seed, members, disk, program, directory, fault
     names,
     version: '3.6',
     proxyPeers: true,
-    inMemory: true,
+    // etcdoc does not take a path in /dev for a log file.
+    inMemory: faults !== 'past',
     disk,
     ...timeouts,
+    ...(faults === 'past' && { extraArgs: ['--auto-compaction-retention=5m'] }),
     ...(faults === 'failpoints' && { failpoints: true, extraArgs: failpointFlags }),
   });
   const { stop, ...seen } = startClients(cluster.members);
+  const load = faults === 'past' ? startKubernetesLoad(cluster) : undefined;
   try {
+    mkdirSync(directory, { recursive: true });
     for (const name of names) await createFakeKubernetes(cluster).putNode(name, 'ready');
+    if (faults === 'past') {
+      await sleep(60_000);
+      const applied = await applyFaults(cluster, seed, pastSchedule, (fault) =>
+        recordOpenings(cluster, fault, options),
+      );
+      const truth: Truth = { faults: applied, openedOn: names, acknowledgedAt: seen.acknowledgedAt, disk };
+      return writeFileSync(join(directory, runFiles.truth), gzipSync(JSON.stringify(truth)));
+    }
     const file = join(cluster.directory, 'recording.ndjson');
     const recorder = startChild(program, ['record', file, '--endpoints', cluster.endpoints.join()], `${file}.log`);
     await sleep(20_000);
@@ -116,11 +154,11 @@ export async function recordRun({ seed, members, disk, program, directory, fault
       disk,
     };
     await killChild(recorder, 'SIGINT');
-    mkdirSync(directory, { recursive: true });
     writeFileSync(join(directory, runFiles.recording), gzipSync(readFileSync(file), { level: 9 }));
     writeFileSync(join(directory, runFiles.truth), gzipSync(JSON.stringify(truth)));
   } finally {
     stop();
+    await load?.stop();
     await cluster.stop();
   }
 }
@@ -129,6 +167,7 @@ async function applyFaults(
   cluster: LabCluster,
   seed: number,
   entries: readonly ScheduledFault[],
+  pauseAfter?: (fault: AppliedFault) => Promise<void>,
 ): Promise<readonly AppliedFault[]> {
   const random = createSeededRandom(seed, 'oracle');
   const faults: AppliedFault[] = [];
@@ -136,8 +175,9 @@ async function applyFaults(
     const leader = await waitForLeader(cluster);
     const hasRole = (member: LabMember) => Number(entry.role === (member === leader ? 'leader' : 'follower'));
     const order = random.shuffle(cluster.members).toSorted((a, b) => hasRole(b) - hasRole(a));
-    faults.push(...(await applyFault(cluster, entry, order)));
-    await sleep(random.pick([15_000, 30_000, 45_000]));
+    const applied = await applyFault(cluster, entry, order);
+    faults.push(...applied);
+    await (pauseAfter && applied[0] ? pauseAfter(applied[0]) : sleep(random.pick([15_000, 30_000, 45_000])));
   }
   return faults;
 }
@@ -153,9 +193,11 @@ async function applyFault(
   const members = targets.map(({ name }) => name);
   const [node] = kind === 'planned-reboot' ? members : [];
   if (node) await putNode(node, 'cordoned', { cordonedAt: Date.now() }).then(() => sleep(8000));
-  const leader = (await waitForLeader(cluster)).name;
+  const { name: leader, api } = await waitForLeader(cluster);
+  const { term } = await api.status();
   const startedAt = Date.now();
   const repairs = await Promise.all(targets.map((member) => inject(cluster, member)));
+  const appliedAt = Date.now();
   await sleep(seconds * 1000);
   const others = during ? await applyFault(cluster, during, running.slice(1)) : [];
   const removedAt = Date.now();
@@ -165,5 +207,9 @@ async function applyFault(
   const recoveredAt = Date.now();
   if (node) await sleep(8000).then(() => putNode(node, 'ready', { bootId: String(recoveredAt) }));
   const uncordonedAt = node ? Date.now() : undefined;
-  return [{ kind, detail, members, leader, startedAt, removedAt, recoveredAt, uncordonedAt }, ...others];
+  const hadElection = (await targets[0]?.api.status())?.term !== term;
+  return [
+    { kind, detail, members, leader, hadElection, startedAt, appliedAt, removedAt, recoveredAt, uncordonedAt },
+    ...others,
+  ];
 }

@@ -2,6 +2,8 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { judgeRun } from './judge.ts';
+import { judgePastRun } from './late-opening.ts';
+import { judgeSteadyFaults } from './steady-faults.ts';
 
 const directory = join(import.meta.dirname, '../fixtures/oracle');
 
@@ -27,4 +29,16 @@ test.each(readdirSync(wider))('the run %s has few mistakes, and no harmful one',
   const { samples, errors, hasPassed } = await judgeRun(join(wider, run));
   expect(hasPassed, errors.join('\n')).toBe(true);
   expect(samples).toBeGreaterThan(300);
+});
+
+test('an etcdoc that opens a minute after each fault names it, and invents none', async () => {
+  const { samples, errors, hasPassed } = await judgePastRun(join(import.meta.dirname, '../fixtures/oracle-past'));
+  expect(hasPassed, errors.join('\n')).toBe(true);
+  expect(samples).toBeGreaterThanOrEqual(30);
+});
+
+test('a top that opens during a steady fault agrees with one that has watched it', async () => {
+  const { samples, errors } = await judgeSteadyFaults(join(import.meta.dirname, '../fixtures/oracle-steady'));
+  expect(errors).toEqual([]);
+  expect(samples).toBe(10);
 });

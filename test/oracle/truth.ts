@@ -18,7 +18,11 @@ export type AppliedFault = {
   readonly members: readonly string[];
   /** The leader when the fault began. */
   readonly leader: string;
+  /** Whether the term changed. Older runs lack it. */
+  readonly hadElection?: boolean | undefined;
   readonly startedAt: number;
+  /** A member that is asked to stop goes on for up to 15 s. Older runs lack this time. */
+  readonly appliedAt?: number | undefined;
   readonly removedAt: number;
   /** When every member accepted a write again. */
   readonly recoveredAt: number;
@@ -32,6 +36,8 @@ export type Truth = {
   readonly hasPeerProxies?: boolean;
   /** The run has mild faults, or two at once. Some of its samples can be wrong, but none in a harmful way. */
   readonly isWide?: boolean;
+  /** Instead of one recording, the run has one for each fault and each of these members. */
+  readonly openedOn?: readonly string[] | undefined;
   /** Undefined if the members had only memory. */
   readonly disk?: FieldDisk | undefined;
   /** In the order of their start. A fault can begin during another. */
@@ -53,3 +59,7 @@ export const runFiles = { truth: 'truth.json.gz', recording: 'recording.ndjson.g
 
 export const readTruth = (directory: string): Truth =>
   JSON.parse(gunzipSync(readFileSync(join(directory, runFiles.truth))).toString());
+
+/** The recording of an etcdoc that was opened beside a member after this fault. */
+export const toOpeningFile = ({ startedAt }: AppliedFault, member: string): string =>
+  `${startedAt}-${member}.ndjson.gz`;
