@@ -8,6 +8,7 @@ import { benchFirstFrame } from './bench/first-frame.ts';
 import { benchHang } from './bench/hang.ts';
 import { benchInk } from './bench/ink.ts';
 import { benchKeys } from './bench/keys.ts';
+import { benchLookBack } from './bench/look-back.ts';
 import { type Measurement, renderMeasurements } from './bench/measurement.ts';
 import { benchMembers } from './bench/members.ts';
 import { benchMemory, benchMemoryHour } from './bench/memory.ts';
@@ -29,6 +30,7 @@ const sections: Readonly<Record<string, Section>> = {
   quick: benchQuick,
   parse: benchParse,
   'first-frame': benchFirstFrame,
+  'look-back': benchLookBack,
   hang: benchHang,
   requests: benchRequests,
   bytes: benchBytes,
