@@ -87,6 +87,24 @@ describe('an outage that is over', () => {
     expect(assessCluster(view, 'warning').exitCode).toBe(0);
   });
 
+  test('is not shortened to the election that a restarted member saw', () => {
+    const past = logged(
+      [125, 'start'],
+      [125, 'restart'],
+      [124, 'vote', undefined, term - 1],
+      [124, 'leader', c, term - 1],
+      [124, 'leader-lost', c, term - 1],
+      [122, 'vote', undefined, term],
+      [122, 'leader', a, term],
+    );
+    expect(open(past).entries).toEqual(['c restarted; leader moved to a (log of c)']);
+  });
+
+  test('does not count a start before the stop as a restart', () => {
+    const past = logged([126, 'start'], [125, 'stop'], [120, 'start'], [120, 'restart']);
+    expect(open(past).entries).toEqual(['c restarted: down 5s (log of c)', 'c started (log of c)']);
+  });
+
   test('sends no notification', () => {
     const notifier = createNotifier(3600);
     const { views } = open(quorumLoss, restarted, 120);

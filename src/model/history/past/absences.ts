@@ -95,8 +95,12 @@ export function toOwnAbsence(span: LeaderlessSpan, kind: AbsenceKind, losses: re
   return { kind, from: Math.min(span.from, ...onsets.map(({ from }) => from)), to: span.to };
 }
 
-/** Start times are accurate to a second, and a member announces its start only once it has a leader. */
-const startMarginMs = { before: 2000, after: 20_000 };
+/** The log is exact, start times are accurate to a second, and a member announces its start only once it has a leader. */
+const startMarginsMs: Readonly<Record<PastSource, { readonly before: number; readonly after: number }>> = {
+  log: { before: 0, after: 2000 },
+  'start-time': { before: 2000, after: 2000 },
+  wal: { before: 2000, after: 20_000 },
+};
 
 /** Adds each restart to the absence that it ended. Returns the finished absences, oldest first. */
 export function addRestarts(
@@ -107,10 +111,10 @@ export function addRestarts(
 ): readonly PastAbsence[] {
   const findAbsence = ({ at, source }: PastStart) =>
     absences.findLast(
-      ({ from, to }) =>
-        at > from - startMarginMs.before && at < to + startMarginMs[source === 'wal' ? 'after' : 'before'],
+      ({ from, to }) => at > from - startMarginsMs[source].before && at < to + startMarginsMs[source].after,
     );
-  const isOlder = ({ from }: WallSpan) => (getLocalStartTime(member.metrics) ?? Infinity) < from - startMarginMs.before;
+  const isOlder = ({ from }: WallSpan) =>
+    (getLocalStartTime(member.metrics) ?? Infinity) < from - startMarginsMs['start-time'].before;
   const seen = absences.map((absence): PastAbsence => {
     const own = starts.filter((start) => findAbsence(start) === absence).map(({ at }) => at);
     let { kind } = absence;

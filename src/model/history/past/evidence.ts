@@ -32,7 +32,7 @@ export function listLeaderlessSpans(logged: readonly LogEvent[]): readonly Leade
   let open: { readonly from: number; readonly followsStart: boolean; readonly term: number | undefined } | undefined;
   let lastTerm: number | undefined;
   let votedTerm: number | undefined;
-  for (const { kind, at, term, memberId: winnerId } of logged) {
+  for (const { kind, at, term, memberId: winnerId } of omitBriefLeaders(logged)) {
     if (kind === 'vote') votedTerm = term;
     else if (kind === 'stop') open = undefined;
     else if (kind === 'start') open = { from: at, followsStart: true, term: lastTerm };
@@ -52,4 +52,18 @@ export function listLeaderlessSpans(logged: readonly LogEvent[]): readonly Leade
     }
   }
   return open ? [...spans, { ...open, to: Infinity, hasVoted: false, terms: 0 }] : spans;
+}
+
+const minLeadershipMs = 1000;
+
+/** A member's start does not end with a leader that it loses again at once. */
+function omitBriefLeaders(logged: readonly LogEvent[]): readonly LogEvent[] {
+  let isStarting = false;
+  return logged.filter(({ kind, at }, index) => {
+    if (kind === 'start') isStarting = true;
+    if (kind !== 'leader' || !isStarting) return true;
+    const lostAt = logged.slice(index).find((event) => event.kind === 'leader-lost')?.at ?? Infinity;
+    isStarting = lostAt - at <= minLeadershipMs;
+    return !isStarting;
+  });
 }
