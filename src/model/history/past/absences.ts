@@ -95,7 +95,10 @@ export function toOwnAbsence(span: LeaderlessSpan, kind: AbsenceKind, losses: re
   return { kind, from: Math.min(span.from, ...onsets.map(({ from }) => from)), to: span.to };
 }
 
-/** The log is exact, start times are accurate to a second, and a member announces its start only once it has a leader. */
+/**
+ * The log is exact, and start times are accurate to a second. The WAL is later, because a member announces its start
+ * only once it has a leader.
+ */
 const startMarginsMs: Readonly<Record<PastSource, { readonly before: number; readonly after: number }>> = {
   log: { before: 0, after: 2000 },
   'start-time': { before: 2000, after: 2000 },
