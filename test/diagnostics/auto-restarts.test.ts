@@ -6,7 +6,14 @@ import { buildLogRows } from '../../src/diagnostics/server-log/assess.ts';
 import { readLogEvidence } from '../../src/diagnostics/server-log/evidence.ts';
 import { findOngoingLoop } from '../../src/model/history/crash-loop.ts';
 import { diagnoseLogs, makeTempDirectory } from './log-files.ts';
-import { createPodHost, makePodLine, makeRunningMember, makeStoppedMember, podDirectory } from './pod-host.ts';
+import {
+  createPodHost,
+  makePodLine,
+  makeRunningMember,
+  makeStoppedMember,
+  podDirectory,
+  procOfOldBoot,
+} from './pod-host.ts';
 
 const makeStartLines = (at: number) =>
   makePodLine(at, 'info', 'starting an etcd server') + makePodLine(at, 'info', 'ready to serve client requests');
@@ -17,7 +24,7 @@ const makeFailedCheckLines = (at: number) =>
   [30, 20, 10].map((before) => makePodLine(at + before, 'error', 'Health check error')).join('');
 /** The container's log files by restart count. The host booted long ago. */
 const toFiles = (logs: Record<number, string>) => ({
-  'proc/1/stat': `1 (init) S${' 0'.repeat(18)} 0 0`,
+  ...procOfOldBoot,
   ...Object.fromEntries(Object.entries(logs).map(([count, text]) => [`${podDirectory}/${count}.log`, text])),
 });
 

@@ -17,7 +17,7 @@ import {
   makeTempDirectory,
   toLogTime,
 } from './log-files.ts';
-import { makePodLine, podDirectory } from './pod-host.ts';
+import { makePodLine, podDirectory, procOfOldBoot } from './pod-host.ts';
 
 const inFile = { logs: [{ files: '/etcd.log' }] };
 
@@ -124,6 +124,7 @@ test.each(['Error', 'OOMKilled', 'Unknown'])(
       makePodLine(secondsAgo, 'info', 'starting an etcd server') +
       makePodLine(secondsAgo - 1, 'info', 'ready to serve client requests');
     const files = {
+      ...procOfOldBoot,
       [`${podDirectory}/3.log`]: run(100),
       [`${podDirectory}/4.log`]: run(20),
       [`var/log/containers/etcd-c_kube-system_etcd-${id}.log`]: '',

@@ -13,6 +13,13 @@ import { makeTempDirectory } from './log-files.ts';
 
 export const podDirectory = 'var/log/pods/kube-system_etcd-c_1/etcd';
 
+/** The `/proc` of a host that booted a day ago. Without `self`, etcdoc reads that of the machine that runs the test. */
+export const procOfOldBoot = {
+  'proc/self/stat': '',
+  'proc/1/stat': `1 (init) S${' 0'.repeat(18)} 0 0`,
+  'proc/uptime': '86400 0',
+};
+
 /** Formats an etcd log line in the CRI format of the container runtime. */
 export function makePodLine(secondsAgo: number, level: string, msg: string, fields = {}) {
   const ts = new Date(Date.now() - secondsAgo * 1000).toISOString();

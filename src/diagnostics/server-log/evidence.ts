@@ -1,6 +1,6 @@
 import { uptime } from 'node:os';
-import { openHostWithProc, ticksToSeconds } from '../../collector/host/kernel-files.ts';
-import { readProcessStat } from '../../collector/host/process-stats.ts';
+import { openHostWithProc } from '../../collector/host/kernel-files.ts';
+import { readProcessStart } from '../../collector/host/process-stats.ts';
 import { getDistributionProfile } from '../../model/commands/distributions.ts';
 import { getOrCreate } from '../../util/collections.ts';
 import { plural } from '../../util/format.ts';
@@ -164,8 +164,8 @@ function listWriters({ label, writers }: LogMember, tallies: ReadonlyMap<LogWrit
 
 /** A node in a container, as with kind, boots when its first process starts. */
 function findBootTime({ root }: EtcdLocation): number {
-  const initSeconds = ticksToSeconds(readProcessStat(openHostWithProc(root), 1)?.startTicks) ?? 0;
-  return Math.round(Date.now() - (uptime() - initSeconds) * 1000);
+  const initStartedAt = readProcessStart(openHostWithProc(root), 1);
+  return Math.round(Number.isNaN(initStartedAt) ? Date.now() - uptime() * 1000 : initStartedAt);
 }
 
 /** A start is logged before the member's ID. If that ID is new, as after a restore, an unnamed writer finishes it. */
