@@ -27,7 +27,7 @@ const phrases = [
 
 const maxEvents = 2000;
 
-type LogOwner = { readonly location: EtcdLocation; readonly memberId: string };
+export type LogOwner = { readonly location: EtcdLocation; readonly memberId: string };
 
 /** Throws if the log cannot be read, or if it could be another server's. */
 export async function readLogPast(owner: LogOwner, until: number, signal: AbortSignal): Promise<LogPast> {

@@ -1,5 +1,6 @@
 import { sum } from '../../util/math.ts';
 import type { Moment } from '../history/moment.ts';
+import { getPast } from '../history/past/past.ts';
 import { getProcessAge } from '../history/process-start.ts';
 
 /** Whether every step is at least a third of the mean step. That rules out single steps and cycles. */
@@ -37,7 +38,7 @@ export function measureRise(
 
 /** The bytes per second that the WAL got throughout this time before the first sample, in its slowest third. */
 export function measureEarlierWalRate(moment: Moment, seconds: number): number {
-  const { clock, until = 0, facts } = moment.changes('past').at(-1)?.value ?? {};
+  const { clock, until = 0, facts } = getPast(moment) ?? {};
   const partMs = (seconds * 1000) / 3;
   if (clock === undefined || (facts?.wal?.ticks[0]?.[0] ?? until) > until - 3 * partMs) return 0;
   return Math.min(

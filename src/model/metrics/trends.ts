@@ -1,6 +1,7 @@
 import { dropOldestEntries } from '../../util/collections.ts';
 import type { Moment } from '../history/moment.ts';
 import { findOlderPage, getPageSpanBetween } from '../history/page-span.ts';
+import { getPast } from '../history/past/past.ts';
 import { hasResponded, isStatusDenied } from '../sample/access.ts';
 import { type AnyMetricId, type CustomMetrics, getMetric } from './custom-metrics.ts';
 import { evaluateQuery } from './evaluate-query.ts';
@@ -88,7 +89,7 @@ function computeColumns(
   const current = Math.floor((moment?.at ?? 0) / width);
   const computed: Column[] = [];
   // Of all metrics, only the write rate leaves a trace in the WAL.
-  const clock = metric === 'writesPerSecond' ? moment?.changes('past').at(-1)?.value.clock : undefined;
+  const clock = moment && metric === 'writesPerSecond' ? getPast(moment)?.clock : undefined;
   let end = moment?.sampleNumber ?? -1;
   if (isClosed) end -= listMoments(current * width, end, moment).length;
   for (let index = isClosed ? current - 1 : current; computed.length < columns; index--) {

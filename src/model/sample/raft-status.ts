@@ -21,7 +21,7 @@ export function findReportedLeader(sample: Pick<ClusterSample, 'members'>): Repo
       best = { id: status.leaderId, term: status.term };
     }
   }
-  if (best) return { state: 'leader', id: best.id, name: findLabel(sample, best.id), term: best.term };
+  if (best) return { state: 'leader', id: best.id, name: findMemberLabel(sample, best.id), term: best.term };
   const byMetrics = sample.members.find((member) => !member.status && claimsLeadership(member));
   if (byMetrics) return { state: 'leader', id: byMetrics.id, name: getUniqueLabel(sample.members, byMetrics) };
   const hasLeader = sample.members.some((member) => seesLeader(member));
@@ -43,7 +43,7 @@ export function isSameLeader(a: ReportedLeader, b: ReportedLeader): boolean {
   return a.id === b.id && a.name === b.name && (a.term === b.term || a.term === undefined || b.term === undefined);
 }
 
-function findLabel(sample: Pick<ClusterSample, 'members'>, id: string): string {
+export function findMemberLabel(sample: Pick<ClusterSample, 'members'>, id: string): string {
   return getUniqueLabel(sample.members, sample.members.find((member) => member.id === id) ?? { id, name: '' });
 }
 

@@ -3,13 +3,13 @@ import { hourMs } from '../../util/time.ts';
 import { getSecondsSinceRestart, isDowntime, listEpisodes } from '../history/episodes.ts';
 import type { Moment } from '../history/moment.ts';
 import { leaderChangeFamily } from '../history/past/elections.ts';
+import { getPast } from '../history/past/past.ts';
 import type { ValueChange } from '../history/value-changes.ts';
 import { evaluateQuery } from '../metrics/evaluate-query.ts';
 import { createMetricContext } from '../metrics/evaluation.ts';
 import type { MetricQuery } from '../metrics/query.ts';
 import { countVoters, lacksAddress } from '../sample/access.ts';
 import type { ReportedLeader } from '../sample/raft-status.ts';
-import { getPast } from './past.ts';
 import { getMaxTerm } from './revision.ts';
 import type { LeaderSpan, Leadership } from './view.ts';
 

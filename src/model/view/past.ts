@@ -1,6 +1,6 @@
 import { formatDuration } from '../../util/format.ts';
 import type { Moment } from '../history/moment.ts';
-import type { Past } from '../history/past/past.ts';
+import { getPast, type Past } from '../history/past/past.ts';
 import { findLabelById } from '../sample/access.ts';
 import { lookBackSeconds } from '../sample/past-sample.ts';
 
@@ -12,8 +12,6 @@ export type PastView = {
 };
 
 type Members = Parameters<typeof findLabelById>[0];
-
-export const getPast = (moment: Moment): Past | undefined => moment.changes('past').at(-1)?.value;
 
 export function derivePastView(moment: Moment, members: Members): PastView | undefined {
   const past = getPast(moment);

@@ -3,6 +3,7 @@ import { formatBytes, formatPerSecond, formatRatio } from '../../util/format.ts'
 import { sumBy } from '../../util/math.ts';
 import { defaultWindowSeconds } from '../core/option-values.ts';
 import type { Moment } from '../history/moment.ts';
+import { getPast } from '../history/past/past.ts';
 import { hasResponded } from '../sample/access.ts';
 import { hasAlarm, listActiveAlarms } from '../sample/alarms.ts';
 import { findHighestStatus } from '../sample/raft-status.ts';
@@ -15,7 +16,6 @@ import {
   type WritesSample,
   weighWrites,
 } from '../sample/writes-sample.ts';
-import { getPast } from './past.ts';
 import {
   describeWriteTarget,
   type KeyRates,

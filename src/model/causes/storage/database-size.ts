@@ -151,14 +151,10 @@ export const quotaNearlyFull: CauseDefinition = {
 /** The member that is full first stops all writes. */
 function describeForecast(context: CauseContext) {
   const { moment, view } = context;
-  const forecasts = view.members.flatMap(
-    ({
-      id,
-      readings: {
-        secondsToQuota: { value },
-      },
-    }) => (value ? { id, seconds: value } : []),
-  );
+  const forecasts = view.members.flatMap(({ id, readings }) => {
+    const seconds = readings.secondsToQuota.value;
+    return seconds ? { id, seconds } : [];
+  });
   const [first] = forecasts.sort((a, b) => a.seconds - b.seconds);
   if (first === undefined) return undefined;
   const { id, seconds } = first;

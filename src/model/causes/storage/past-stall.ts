@@ -4,10 +4,10 @@ import { describeStalls, describeUptime, listEarlierFailures } from '../../check
 import { onHost } from '../../core/step.ts';
 import { findOngoingEpisode } from '../../history/episodes.ts';
 import type { Moment } from '../../history/moment.ts';
+import { getPast } from '../../history/past/past.ts';
 import { countStalls, followsStarvation, minStallSeconds, type Stalls } from '../../history/stalls.ts';
 import type { LoggedStall } from '../../sample/auto-diagnostics.ts';
 import { sumSeries } from '../../sample/series-index.ts';
-import { getPast } from '../../view/past.ts';
 import type { CauseContext, CauseDefinition, PossibleCause } from '../cause-definition.ts';
 import { getFindings } from '../evidence.ts';
 

@@ -1,5 +1,5 @@
 import { timings } from '../../core/timings.ts';
-import { isLearner, seesLeader } from '../../sample/access.ts';
+import { getQuorumSize, isLearner, seesLeader } from '../../sample/access.ts';
 import type { LogEvent } from '../../sample/past-sample.ts';
 import { findHighestStatus, findReportedLeader } from '../../sample/raft-status.ts';
 import type { ClusterSample } from '../../sample/sample.ts';
@@ -117,6 +117,6 @@ export function findStableSince(sample: Pick<ClusterSample, 'members' | 'unasked
   const leaderStart = getLocalStartTime(
     members.find(({ id }) => leader.state === 'leader' && id === leader.id)?.metrics,
   );
-  const majorityStart = starts.sort((a, b) => a - b)[Math.floor((voters.length + unasked.length) / 2)] ?? Infinity;
+  const majorityStart = starts.sort((a, b) => a - b)[getQuorumSize(voters.length + unasked.length) - 1] ?? Infinity;
   return Math.max(majorityStart, leaderStart ?? 0) + timings.startSeconds * 1000;
 }

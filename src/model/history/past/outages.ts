@@ -1,5 +1,5 @@
 import { timings } from '../../core/timings.ts';
-import { isLearner } from '../../sample/access.ts';
+import { getQuorumSize, isLearner } from '../../sample/access.ts';
 import type { PastAbsence } from './absences.ts';
 import type { PastElection } from './elections.ts';
 import type { LeaderlessSpan, PastEvidence, PastSource } from './evidence.ts';
@@ -55,7 +55,9 @@ export function listPastOutages(evidence: OutageEvidence): readonly PastOutage[]
   const { clock, leaderless, absences } = evidence;
   const gaps = (clock?.gaps ?? []).filter(({ to }) => to < evidence.span.to);
   const isTransfer = ({ to }: WallSpan) => evidence.elections.some((one) => one.isTransfer && one.at === to);
-  const logged = leaderless.flatMap((span) => (!isTransfer(span) && toLoggedOutage(span, gaps, absences)) || []);
+  const logged = leaderless
+    .filter((span) => !isTransfer(span))
+    .flatMap((span) => toLoggedOutage(span, gaps, absences) ?? []);
   const others = gaps
     .filter((gap) => !logged.some((outage) => measureOverlapMs(gap, outage) >= 0))
     .flatMap((gap) => explainGap(gap, evidence) ?? []);
@@ -88,7 +90,7 @@ function findQuorumLoss(span: WallSpan, absences: OutageEvidence['absences']): n
   return onsets.sort((a, b) => a - b).find((at) => countAbsent(at) > countTolerated(absences));
 }
 
-const countTolerated = (voters: readonly unknown[]): number => Math.floor((voters.length - 1) / 2);
+const countTolerated = (voters: readonly unknown[]): number => voters.length - getQuorumSize(voters.length);
 
 function haveMostRestarted(
   { from, to }: WallSpan,

@@ -1,7 +1,7 @@
 import { timings } from '../../core/timings.ts';
-import { getUniqueLabel, isLearner } from '../../sample/access.ts';
+import { isLearner } from '../../sample/access.ts';
 import { lookBackSeconds, type PastSample } from '../../sample/past-sample.ts';
-import type { ReportedLeader } from '../../sample/raft-status.ts';
+import { findMemberLabel, type ReportedLeader } from '../../sample/raft-status.ts';
 import type { ClusterSample, MemberSample } from '../../sample/sample.ts';
 import { type Episode, maxEpisodes } from '../episodes.ts';
 import type { SampleTime, ValueChange } from '../value-changes.ts';
@@ -9,7 +9,7 @@ import type { WritesState } from '../write-availability.ts';
 import { addRestarts, listLostConnections, listOwnAbsences, type PastAbsence, toOwnAbsence } from './absences.ts';
 import { listPastElections, type PastElection } from './elections.ts';
 import { type LeaderlessSpan, listLeaderlessSpans, type PastEvidence, type PastSource } from './evidence.ts';
-import { findLeaderlessScope, listPastOutages, type PastOutage } from './outages.ts';
+import { findLeaderlessScope, type LeaderlessScope, listPastOutages, type PastOutage } from './outages.ts';
 import { listPastStarts } from './restarts.ts';
 import { createWalClock, measureOverlapMs, type WalClock } from './wal-clock.ts';
 
@@ -41,6 +41,10 @@ export type PastNote = {
   readonly source: PastSource;
 };
 
+type WithPast = { changes(name: 'past'): readonly ValueChange<Past>[] };
+
+export const getPast = (moment: WithPast): Past | undefined => moment.changes('past').at(-1)?.value;
+
 /** `first` is the time of the first sample, and `sample` has the facts. */
 export function derivePast(facts: PastSample, sample: ClusterSample, first: SampleTime): Past {
   const span = { from: first.at - lookBackSeconds * 1000, to: first.at };
@@ -52,13 +56,13 @@ export function derivePast(facts: PastSample, sample: ClusterSample, first: Samp
     at,
     mono: first.mono + at - first.at,
   });
-  const leaderless = listLeaderlessSpans(logged);
+  const leaderless = listLeaderlessSpans(logged).map((one) => ({ ...one, scope: findLeaderlessScope(one, evidence) }));
   const { absences, notes } = listAbsences(evidence, leaderless);
   const { elections, from: electionsFrom } = listPastElections(evidence);
   const outages = listPastOutages({
     ...evidence,
     elections,
-    leaderless: leaderless.filter((one) => findLeaderlessScope(one, evidence) === 'cluster'),
+    leaderless: leaderless.filter(({ scope }) => scope === 'cluster'),
     absences: sample.members.filter((member) => !isLearner(member)).map(({ id }) => absences.get(id) ?? []),
   });
   const toEpisodes = (member: MemberSample) =>
@@ -84,16 +88,15 @@ export function derivePast(facts: PastSample, sample: ClusterSample, first: Samp
 }
 
 /** If the local member was away itself, its lost connections say nothing about its peers. */
-function listAbsences(evidence: PastEvidence, leaderless: readonly LeaderlessSpan[]) {
+function listAbsences(evidence: PastEvidence, leaderless: readonly (LeaderlessSpan & { scope: LeaderlessScope })[]) {
   const { logged, sample, facts, span } = evidence;
   const losses = listLostConnections(
     logged,
     sample.members.map(({ id }) => id),
   );
   const cutOff = leaderless.flatMap((one) => {
-    const scope = findLeaderlessScope(one, evidence);
-    if (scope === 'cluster' || one.followsStart || one.to === Infinity) return [];
-    const absence = toOwnAbsence(one, scope === 'member' ? 'cut-off' : 'isolated', [...losses.values()].flat());
+    if (one.scope === 'cluster' || one.followsStart || one.to === Infinity) return [];
+    const absence = toOwnAbsence(one, one.scope === 'member' ? 'cut-off' : 'isolated', [...losses.values()].flat());
     return one.to - one.from > timings.electionSeconds * 1000 ? absence : [];
   });
   const own = listOwnAbsences(logged, cutOff);
@@ -160,11 +163,10 @@ function listLeaders(
   elections: readonly PastElection[],
   outages: readonly PastOutage[],
   from: number,
-  { members }: ClusterSample,
+  sample: ClusterSample,
 ): readonly { readonly at: number; readonly value: ReportedLeader }[] {
   const toLeader = (id: string | undefined, term: number): ReportedLeader => {
-    const name =
-      id === undefined ? '' : getUniqueLabel(members, members.find((one) => one.id === id) ?? { id, name: '' });
+    const name = id === undefined ? '' : findMemberLabel(sample, id);
     return { state: 'leader', id: id ?? '', name, term: BigInt(term) };
   };
   let lastAt = -Infinity;

@@ -4,6 +4,7 @@ import type { PastSample } from '../../model/sample/past-sample.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { shorten } from '../../text/shorten.ts';
+import type { LogOwner } from '../look-back/read-log-past.ts';
 import { type FindServers, type LocalServer, pickOwnServer } from './local-servers.ts';
 import type { Watcher } from './watcher.ts';
 
@@ -52,7 +53,7 @@ function pickServer(
   servers: readonly LocalServer[],
   sample: ClusterSample,
   connection: LocalConnection,
-): Owner | undefined {
+): LogOwner | undefined {
   const followedId = sample.writes?.memberId;
   const found = followedId ? servers.find(({ memberId }) => memberId === followedId) : pickOwnServer(servers, sample);
   const memberId = found?.memberId ?? followedId;
@@ -61,11 +62,9 @@ function pickServer(
   return memberId === undefined || location === undefined ? undefined : { location, memberId };
 }
 
-type Owner = LocalServer & { readonly memberId: string };
-
 /** The two files are read side by side, because they can be on different disks, of which one hangs. */
 async function readFiles(
-  server: Owner,
+  server: LogOwner,
   { at: until, writes, members }: Pick<ClusterSample, 'at' | 'writes' | 'members'>,
   { skipNodes = false }: LocalConnection,
   signal: AbortSignal,
