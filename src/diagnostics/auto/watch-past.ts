@@ -8,10 +8,10 @@ import type { LogOwner } from '../look-back/read-log-past.ts';
 import { type FindServers, type LocalServer, pickOwnServer } from './local-servers.ts';
 import type { Watcher } from './watcher.ts';
 
-/** A port-forward that is still opening delays the result by at most this time. Its page has a start time. */
+/** The result waits this long for a port-forward to open, because the member's metrics have its start time. */
 const maxTunnelWaitMs = 10_000;
 
-/** Reads once what the local member's files say about the time before the first sample. */
+/** Reads the local member's log and WAL once, for the time before the first sample. */
 export function watchPast(findServers: FindServers, connection: LocalConnection): Watcher {
   let first: ClusterSample | undefined;
   let state: 'waiting' | 'reading' | 'read' | 'reported' = 'waiting';
@@ -62,7 +62,7 @@ function pickServer(
   return memberId === undefined || location === undefined ? undefined : { location, memberId };
 }
 
-/** The two files are read side by side, because they can be on different disks, of which one hangs. */
+/** The log and the WAL are read in parallel, because they can be on different disks and one disk can hang. */
 async function readFiles(
   server: LogOwner,
   { at: until, writes, members }: Pick<ClusterSample, 'at' | 'writes' | 'members'>,

@@ -24,9 +24,9 @@ type WalPastOptions = {
 /** These bound the CPU time and the disk reads. The newest file is always read. */
 const maxRead = { files: 3, entries: 250_000 };
 const maxEvents = 1000;
-/** The limits of the periods for which writers are summed up, in seconds before the end. */
+/** Writers are totaled per period. These are the period boundaries, in seconds before the first sample. */
 const periodAges = [600, 300, 120, 60, 40, 20, 10, 0];
-/** Times of other hosts can be ahead by this much. */
+/** The tolerated clock skew of other hosts. */
 const maxSkewMs = 5000;
 /** Kubernetes renews some lease more often than this. */
 const maxUndatedMs = 30_000;
@@ -177,7 +177,7 @@ function createWalTimeline({ until, skipNodes, isServerName }: WalPastOptions) {
   };
 }
 
-/** Finds what is not a client's write, and the changes of cordons. */
+/** Finds elections, member starts, missing entries and cordon changes. */
 function createEventTracker() {
   const events: WalEvent[] = [];
   const added = new Set<string | undefined>();

@@ -37,7 +37,7 @@ export type ClusterValues = {
   readonly maintenances: readonly NodeMaintenance[];
   /** The progress of the last prepared lock. */
   readonly lock: LockProgress | undefined;
-  /** Has one change, in the sample that brings the facts. */
+  /** This value is set once, by the sample that contains the facts. */
   readonly past: Past;
 };
 

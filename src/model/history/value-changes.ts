@@ -10,7 +10,7 @@ export type ValueChanges<T> = {
   at(sampleNumber: number): ValueChange<T> | undefined;
   /** Changes up to sample `sampleNumber`, oldest first. */
   upTo(sampleNumber: number): readonly ValueChange<T>[];
-  /** Puts older changes first, for the samples from `sampleNumber` on. */
+  /** Inserts older changes, which are visible from sample `sampleNumber` on. */
   prepend(sampleNumber: number, older: readonly ValueChange<T>[]): void;
   /** Replaces every value, oldest first. */
   rewrite(map: (value: T) => T): void;
@@ -23,7 +23,7 @@ const evictionBatch = 256;
 export function createValueChanges<T>(isEqual = (a: T, b: T) => a === b, maxChanges = 2000): ValueChanges<T> {
   const changes: ValueChange<T>[] = [];
   let previousAt: number | undefined;
-  /** What the samples before the last `prepend` see. */
+  /** The list as it was before `prepend`, which earlier samples still return. */
   let earlier = { until: 0, changes: [] as readonly ValueChange<T>[] };
   return {
     record({ sampleNumber, at, mono }, value) {

@@ -32,7 +32,7 @@ function readBuckets(page: MemberSample['metrics'], To: string) {
 
 /** Two records, each from two probers. */
 const minObservations = 4;
-/** The totals are no news about a faster link, which is measured within a minute anyway. */
+/** A faster link needs no estimate, because it is measured within a minute. */
 const minSlowSeconds = 0.05;
 const windowSeconds = 10;
 
@@ -55,7 +55,7 @@ function estimateSlowLink(moment: Moment, member: MemberSample, peerId: string):
   if (buckets === undefined || countAbove(buckets, minSlowSeconds) < minObservations) return undefined;
   const ends = [member.id, peerId];
   const [own, peer] = ends.map((id) => findFastest(moment, statusColumn, id));
-  // By the triangle inequality, the link is at least as slow as the difference between the ways to its ends.
+  // By the triangle inequality, the link is at least as slow as the difference between our RTTs to its ends.
   const difference = own === undefined || peer === undefined ? 0 : Math.abs(own - peer);
   const read = Math.max(...ends.map((id) => measureQuorumWait(moment, id) ?? 0));
   const { mean = 0, observations = 0 } = readTotalRoundTrip(member, peerId) ?? {};

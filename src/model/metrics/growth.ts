@@ -78,7 +78,7 @@ function findRise(moment: Moment, id: string): Rise | undefined {
   return undefined;
 }
 
-/** Kubernetes keeps up to ten minutes of history, so a compaction can still end a rise that has longer to go. */
+/** Kubernetes keeps up to ten minutes of history, so a compaction can still prevent a later quota breach. */
 export const maxImminentSeconds = 600;
 /** The history that such a forecast needs is in proportion to the time that is left. */
 const imminentFactor = 40;

@@ -36,7 +36,7 @@ export function measureRise(
     : undefined;
 }
 
-/** The bytes per second that the WAL got throughout this time before the first sample, in its slowest third. */
+/** The WAL's write rate in bytes per second, in the slowest third of the `seconds` before the first sample. */
 export function measureEarlierWalRate(moment: Moment, seconds: number): number {
   const { clock, until = 0, facts } = getPast(moment) ?? {};
   const partMs = (seconds * 1000) / 3;

@@ -3,7 +3,7 @@ import type { WritesSample } from './writes-sample.ts';
 export const lookBackSeconds = 900;
 
 /**
- * What the files of a local member say about the time before the first sample. One early sample of each run has it.
+ * Facts from a local member's log and WAL about the time before the first sample. One early sample of each run has it.
  * It is empty on other hosts, where only that sample's start times and totals reach back. Times are wall ms.
  */
 export type PastSample = {
@@ -17,7 +17,7 @@ export type PastSample = {
 
 /** The WAL has no times of its own. Its clock is the newest timestamp in the Kubernetes objects so far. */
 export type WalPast = {
-  /** One for each second that the clock showed, oldest first. Never empty. */
+  /** One tick per distinct timestamp, in whole seconds, oldest first. The list is never empty. */
   readonly ticks: readonly WalTick[];
   readonly events: readonly WalEvent[];
   /** Consecutive periods, oldest first. `at` is the end of each. */

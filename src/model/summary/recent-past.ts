@@ -22,6 +22,6 @@ export function recapRecentPast(view: ClusterView, maxSeconds: number): readonly
   return [...named].map((entry) => `${entry.recap?.text} ${formatAge(getAgeMs(entry))} ago`);
 }
 
-/** Whole minutes keep line 1 still. */
+/** Rounding to whole minutes keeps line 1 from changing on every refresh. */
 const formatAge = (ms: number): string =>
   ms < 60_000 ? `${Math.max(1, Math.floor(ms / 1000))}s` : `${Math.floor(ms / 60_000)}m`;

@@ -232,7 +232,7 @@ function describeEnded(downtime: Downtime, tick: TimelineTick): EntryLabel | und
   // "m1 and m2 were down" would give both the duration of the whole entry.
   const short = hasRestarted(downtime) ? `${subject} restarted` : `downtime of ${subject}`;
   const absences = describeAbsences(episodes).filter(() => episodes.some(({ start, end }) => start !== end));
-  const recap = { text: `${opening} ${hasRestarted(downtime) ? 'restarted' : 'were away until'}` };
+  const recap = { text: `${opening} ${hasRestarted(downtime) ? 'restarted' : 'were unavailable until'}` };
   return { ...buildLabel(short, [version && `now ${version}`, ...absences, writes]), recap };
 }
 

@@ -21,7 +21,7 @@ import { buildLabel, describeLeaderChanges, describeWritePause, formatWholeSecon
 import { addEvents, type EntryLabel, type EntryStore, type OpenEntry, type TimelineTick } from './open-entry.ts';
 import { labelEndedOutage } from './outages.ts';
 
-/** What happened at about the same time, and becomes one entry. */
+/** Events that are close in time and become one entry. */
 type PastGroup = {
   from: number;
   to: number;
@@ -30,7 +30,7 @@ type PastGroup = {
   readonly elections: PastElection[];
 };
 
-/** A leader change or a return can follow this long after the rest. */
+/** An election or a recovery can follow the other events of its incident by this long. */
 const groupingMs = 10_000;
 /** Hosts that failed together take different times to boot. */
 const restartGroupingMs = 30_000;
@@ -129,17 +129,17 @@ function describeGroup(group: PastGroup, entry: OpenEntry, past: Past, tick: Tim
     return describeLeaderChanges(elections.length, event ?? { text: '' }, leader);
   }
   const isNamed = former !== undefined && former !== leader;
-  const label = buildLabel(isNamed ? `${former} lost the leadership` : 'leader lost', [
+  const label = buildLabel(isNamed ? `${former} lost leadership` : 'leader lost', [
     describeWritePause(pauseSeconds),
     leader && `${leader} was elected`,
   ]);
   return {
     ...label,
-    recap: { text: isNamed ? `${former} went silent and lost the leadership` : 'The leader went silent' },
+    recap: { text: isNamed ? `${former} became unresponsive and lost leadership` : 'The leader became unresponsive' },
   };
 }
 
-/** etcd logs nothing about a frozen peer. But of three voters, a member needs only one other to get a leader. */
+/** etcd logs nothing about a frozen peer. With three voters, a lost quorum means that neither peer responded. */
 function describeMissingVoters(
   { episodes, outages }: PastGroup,
   { facts }: Past,
@@ -161,7 +161,9 @@ const addClause = (label: EntryLabel, clause: string): EntryLabel => ({
 });
 
 function describePlanned({ episodes, from, to }: PastGroup): EntryLabel {
-  const title = episodes.map(({ name, outcome }) => `${name} ${outcome === 'restarted' ? 'restarted' : 'was away'}`);
+  const title = episodes.map(
+    ({ name, outcome }) => `${name} ${outcome === 'restarted' ? 'restarted' : 'was unavailable'}`,
+  );
   return buildLabel(`${title.join()} while cordoned`, [to > from && `down ${formatWholeSeconds((to - from) / 1000)}`]);
 }
 

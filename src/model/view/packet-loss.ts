@@ -45,7 +45,7 @@ function measurePacketLoss(moment: Moment, id: string): PacketLoss | undefined {
   return isLossy(total) ? { ...total, isMeasured: true } : undefined;
 }
 
-/** Whether one of the last two polls was lossy, which is not enough. */
+/** Whether one of the last two polls had packet loss that is not confirmed yet. */
 export const hasUnconfirmedLoss = (moment: Moment, id: string): boolean =>
   [moment, moment.previous].some((past) => isLossy(past?.member(id)?.tcp)) &&
   measurePacketLoss(moment, id) === undefined;

@@ -26,8 +26,8 @@ export function describePastSources(
   const { memberId, wal, log, walProblem, logProblem } = facts;
   if (memberId === undefined)
     return {
-      text: 'read only the start times, because no local log or WAL is readable',
-      shorter: ['read only the start times'],
+      text: 'used only start times, because no local log or WAL is readable',
+      shorter: ['used only start times'],
     };
   const formatReach = (from: number | undefined) => from && formatMinutes((until - from) / 1000);
   const [ofLog, ofWal] = [formatReach(log?.from), formatReach(wal?.ticks[0]?.[0])];
@@ -36,7 +36,7 @@ export function describePastSources(
       ? [ofLog && `${ofLog} of the log and the WAL`]
       : [ofLog && `${ofLog} of the log`, ofWal && `${ofWal} of the WAL`];
   const files = parts.filter(Boolean).join(' and ');
-  const main = files === '' ? 'read only the start times' : `read the last ${files}`;
+  const main = files === '' ? 'used only start times' : `read the last ${files}`;
   const full = files === '' ? main : `${main} of ${findLabelById(members, memberId)}`;
   const problems = [logProblem && `log not used: ${logProblem}`, walProblem && `WAL not used: ${walProblem}`];
   return {

@@ -80,9 +80,9 @@ export function findLeaks(moment: Moment, member: MemberView, members: readonly 
   });
 }
 
-/** Until the history is this long, the time before it stands in for the rest of this window. */
+/** While the history is shorter than this window, the growth before the first sample is estimated. */
 const firstWindowSeconds = 120;
-/** etcd holds a write in its raft log, in its database and in the garbage of both. */
+/** A write takes memory in the raft log, in the database, and as uncollected garbage. */
 const memoryPerWalByte = 3;
 
 /**

@@ -7,7 +7,7 @@ import type { LeaderlessSpan, PastEvidence, PastSource } from './evidence.ts';
 import type { PastStart } from './restarts.ts';
 import { measureOverlapMs, type WallSpan } from './wal-clock.ts';
 
-/** `from` equals `to` for a restart of which nothing shows when the member went down. */
+/** `from` equals `to` for a restart whose downtime is unknown. */
 export type PastAbsence = WallSpan & {
   readonly kind: AbsenceKind;
   readonly starts: readonly number[];
@@ -20,7 +20,7 @@ type Absence = WallSpan & { readonly kind: AbsenceKind };
 const peerTimeoutMs = 5000;
 /** A connection that is lost again within this time never worked. */
 const reconnectMs = 2000;
-/** A connection that is back sooner was only stale, as each of them is after a peer's reboot. */
+/** A connection that recovers sooner was only stale, which is normal after a peer's reboot. */
 const minAbsenceMs = 1000;
 
 /** The periods in which the local member had no connection to each peer. `to` is Infinity if it still has none. */
@@ -45,7 +45,7 @@ function listLosses(logged: readonly LogEvent[], peerId: string): readonly Loss[
   for (const { kind, at, memberId } of omitShutdowns(logged)) {
     const last = losses.at(-1);
     const isOpen = last?.to === Infinity;
-    // The member cannot see how this one ends.
+    // The local member stopped, so its log does not show when this peer reconnected.
     if (isOpen && (kind === 'stop' || kind === 'start')) losses.pop();
     if (memberId !== peerId) continue;
     if (kind === 'peer-back' && isOpen) endLoss(last, at);

@@ -2,7 +2,7 @@ import type { LogEvent, PastSample } from '../../sample/past-sample.ts';
 import type { ClusterSample } from '../../sample/sample.ts';
 import type { WalClock, WallSpan } from './wal-clock.ts';
 
-/** Where etcdoc read about something that it did not watch. */
+/** The source of an event from before the first sample. */
 export type PastSource = 'log' | 'wal' | 'start-time';
 
 export type PastEvidence = {
@@ -56,7 +56,7 @@ export function listLeaderlessSpans(logged: readonly LogEvent[]): readonly Leade
 
 const minLeadershipMs = 1000;
 
-/** A member's start does not end with a leader that it loses again at once. */
+/** Drops a leader that a starting member loses again at once, so that the outage counts as one period. */
 function omitBriefLeaders(logged: readonly LogEvent[]): readonly LogEvent[] {
   let isStarting = false;
   return logged.filter(({ kind, at }, index) => {

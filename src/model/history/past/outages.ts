@@ -50,7 +50,7 @@ const failoverMs = timings.failoverSeconds * 1000;
 /** A shorter pause is a normal election. */
 const minOutageMs = 2000;
 
-/** A gap in the WAL counts only together with a failure, because its writers can have stopped on their own. */
+/** A gap in the WAL counts only together with a failure, because its writers could have stopped on their own. */
 export function listPastOutages(evidence: OutageEvidence): readonly PastOutage[] {
   const { clock, leaderless, absences } = evidence;
   const gaps = (clock?.gaps ?? []).filter(({ to }) => to < evidence.span.to);
@@ -82,7 +82,7 @@ function toLoggedOutage(
   return { from, to: span.to, reason: isLoss ? 'quorum-lost' : 'election', isPartial, source: 'log' };
 }
 
-/** When so many voters were absent at once that the others had no majority, if that was so during the period. */
+/** Returns the first time in the period at which too many voters were absent for a quorum. */
 function findQuorumLoss(span: WallSpan, absences: OutageEvidence['absences']): number | undefined {
   const all = absences.flat();
   const countAbsent = (at: number) => all.filter(({ from, to }) => from <= at && to > at + minOutageMs).length;
@@ -101,7 +101,7 @@ function haveMostRestarted(
   return absences.length > 1 && restarted.length > countTolerated(absences);
 }
 
-/** Without other evidence, a longer gap around an election is no failover. Its writers can have been stopped. */
+/** Without other evidence, a longer gap around an election is not a failover: its writers could have stopped. */
 const maxFailoverGapMs = 2 * failoverMs;
 
 function explainGap(gap: WallSpan, { elections, absences }: OutageEvidence): PastOutage | undefined {

@@ -6,7 +6,7 @@ export type WallSpan = { readonly from: number; readonly to: number };
 
 export const measureOverlapMs = (a: WallSpan, b: WallSpan): number => Math.min(a.to, b.to) - Math.max(a.from, b.from);
 
-/** What the timestamps in a WAL say about the time between them. */
+/** Derives gaps, event times and write rates from the timestamps in a WAL. */
 export type WalClock = {
   /** The periods in which steady writes stopped. Without writes before it, a pause is only an idle cluster. */
   readonly gaps: readonly WallSpan[];
