@@ -1,6 +1,9 @@
+import type { LoggedStall } from '../sample/auto-diagnostics.ts';
+import { lookBackSeconds } from '../sample/past-sample.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { getHistogramIndex } from '../sample/series-index.ts';
 import type { Moment } from './moment.ts';
+import { getPast } from './past/past.ts';
 
 /** `seconds` is a lower bound for the longest stall. */
 export type Stalls = { readonly count: number; readonly seconds: number };
@@ -26,6 +29,43 @@ export function countStalls(
   const count = countUpTo(-1) - countUpTo(index.bounds.findIndex((bound) => bound >= minSeconds));
   if (!(count > 0)) return undefined;
   return { count, seconds: index.bounds.findLast((_, bucket) => countUpTo(bucket) < countUpTo(-1)) ?? minSeconds };
+}
+
+/** `at` is undefined if neither the samples nor the log have the stall. */
+type LastStall = {
+  readonly at: number | undefined;
+  readonly logged: LoggedStall | undefined;
+  /** The process was waiting for a CPU, not for its disk. */
+  readonly wasStarved: boolean;
+};
+
+/** Dates a member's last stalled fsync, whether etcdoc watched it or read it from the log. */
+export function dateLastStall(moment: Moment, id: string, startedAt = 0): LastStall {
+  const logged = listLoggedStalls(moment).findLast(
+    ({ memberId, seconds, at }) => memberId === id && seconds > minStallSeconds && at > startedAt,
+  );
+  const before = findSampleBeforeStall(moment, id);
+  if (before === undefined) return { at: logged?.at, logged, wasStarved: false };
+  const isNextPage = (past: Moment) => past.mono > before.mono && past.member(id)?.metrics !== undefined;
+  const next = moment.findFirst(isNextPage, moment.secondsSince(before));
+  return { at: before.at, logged, wasStarved: next !== undefined && followsStarvation(next, id) };
+}
+
+function listLoggedStalls(moment: Moment): readonly LoggedStall[] {
+  const { memberId = '', log } = getPast(moment)?.facts ?? {};
+  const stalls = log?.events.flatMap(({ kind, at, seconds = 0 }) =>
+    kind === 'slow-fsync' ? { memberId, at, seconds } : [],
+  );
+  return stalls ?? moment.sample.diagnostics?.diskStalls ?? [];
+}
+
+/** The last sample before the count reached its current value, if that was recent. */
+function findSampleBeforeStall(moment: Moment, id: string): Moment | undefined {
+  const countAt = (past: Moment) => countStalls(past.member(id))?.count ?? 0;
+  const count = countAt(moment);
+  // Skip the scan if the count has not changed in the window.
+  if (countAt(moment.since(lookBackSeconds)) === count) return undefined;
+  return moment.findLast((past) => past.member(id)?.metrics !== undefined && countAt(past) < count, lookBackSeconds);
 }
 
 /** The last bucket bound of the disk histograms. A shorter operation cannot block the pages for longer than that. */

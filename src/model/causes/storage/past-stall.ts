@@ -3,10 +3,8 @@ import { formatClock } from '../../../util/time.ts';
 import { describeStalls, describeUptime, listEarlierFailures } from '../../checks/members/past-failures.ts';
 import { onHost } from '../../core/step.ts';
 import { findOngoingEpisode } from '../../history/episodes.ts';
-import type { Moment } from '../../history/moment.ts';
-import { getPast } from '../../history/past/past.ts';
-import { countStalls, followsStarvation, minStallSeconds, type Stalls } from '../../history/stalls.ts';
-import type { LoggedStall } from '../../sample/auto-diagnostics.ts';
+import { countStalls, dateLastStall } from '../../history/stalls.ts';
+import { lookBackSeconds } from '../../sample/past-sample.ts';
 import { sumSeries } from '../../sample/series-index.ts';
 import type { CauseContext, CauseDefinition, PossibleCause } from '../cause-definition.ts';
 import { getFindings } from '../evidence.ts';
@@ -20,7 +18,7 @@ export const recentStall: CauseDefinition = {
   diagnostic: 'disk',
   states: ['notice'],
   inputs: 'fsyncs above 2 s in the last 15 minutes, dated by the samples, the local log or the uptime',
-  find: (context) => explainStalls(context, (ageSeconds) => ageSeconds <= recentSeconds),
+  find: (context) => explainStalls(context, (ageSeconds) => ageSeconds <= lookBackSeconds),
 };
 
 /** Older or undated stalls get a note at first. After that, only their finding remains. */
@@ -32,10 +30,8 @@ export const earlierStall: CauseDefinition = {
   isNote: true,
   inputs: 'older or undated fsyncs above 2 s, during the first two minutes of monitoring',
   find: (context) =>
-    context.moment.historySeconds() < 120 ? explainStalls(context, (ageSeconds) => ageSeconds > recentSeconds) : [],
+    context.moment.historySeconds() < 120 ? explainStalls(context, (ageSeconds) => ageSeconds > lookBackSeconds) : [],
 };
-
-const recentSeconds = 900;
 
 function explainStalls(context: CauseContext, matchesAge: (maxSeconds: number) => boolean): readonly PossibleCause[] {
   const { moment, view } = context;
@@ -44,13 +40,8 @@ function explainStalls(context: CauseContext, matchesAge: (maxSeconds: number) =
     const stalls = support.length > 0 ? countStalls(member.sample) : undefined;
     const set = member.sample.metrics?.set;
     if (stalls === undefined || set === undefined || findOngoingEpisode(moment, member.id)) return [];
-    const logged = listLoggedStalls(moment).findLast(
-      ({ memberId, seconds, at }) =>
-        memberId === member.id && seconds > minStallSeconds && at > (member.startedAt ?? 0),
-    );
-    const before = findLastStall(moment, member.id, stalls);
-    if (before && wasStarvedAfter(moment, before, member.id)) return [];
-    const lastAt = before?.at ?? logged?.at;
+    const { at: lastAt, logged, wasStarved } = dateLastStall(moment, member.id, member.startedAt);
+    if (wasStarved) return [];
     if (!matchesAge((view.at - (lastAt ?? member.startedAt ?? 0)) / 1000)) return [];
     const when =
       lastAt === undefined
@@ -82,27 +73,4 @@ function explainStalls(context: CauseContext, matchesAge: (maxSeconds: number) =
       ],
     };
   });
-}
-
-function listLoggedStalls(moment: Moment): readonly LoggedStall[] {
-  const { memberId = '', log } = getPast(moment)?.facts ?? {};
-  const stalls = log?.events.flatMap(({ kind, at, seconds = 0 }) =>
-    kind === 'slow-fsync' ? { memberId, at, seconds } : [],
-  );
-  return stalls ?? moment.sample.diagnostics?.diskStalls ?? [];
-}
-
-/** The last sample before the count reached its current value, if that was recent. */
-function findLastStall(moment: Moment, id: string, { count }: Stalls): Moment | undefined {
-  const hasFewer = (past: Moment) =>
-    past.member(id)?.metrics !== undefined && (countStalls(past.member(id))?.count ?? 0) < count;
-  // Skip the scan if the count has not changed in the window.
-  if (countStalls(moment.since(recentSeconds).member(id))?.count === count) return undefined;
-  return moment.findLast(hasFewer, recentSeconds);
-}
-
-function wasStarvedAfter(moment: Moment, before: Moment, id: string): boolean {
-  const isNextPage = (past: Moment) => past.mono > before.mono && past.member(id)?.metrics !== undefined;
-  const next = moment.findFirst(isNextPage, moment.secondsSince(before));
-  return next !== undefined && followsStarvation(next, id);
 }
