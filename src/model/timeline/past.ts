@@ -41,12 +41,10 @@ export function addPastEntries(past: Past, entries: EntryStore, tick: TimelineTi
   for (const notes of Map.groupBy(past.notes, ({ kind, at }) => `${kind} ${findFirstNear(past.notes, at)}`).values())
     addNote(notes, past, entries, tick);
   const { text, shorter } = describePastSources(past, tick.view.members);
-  // This note is the oldest entry, so that a small pane has room for what happened.
-  entries.open('past', 'note', past.until - lookBackSeconds * 1000).label = {
-    text,
-    shorter,
-    short: shorter.at(-1) ?? text,
-  };
+  // The note has the time at which the files begin, so a small pane shows their events first.
+  const starts = [past.facts.log?.from, past.facts.wal?.ticks[0]?.[0]].filter((at) => at !== undefined);
+  const from = starts.length > 0 ? Math.min(...starts) : past.until - lookBackSeconds * 1000;
+  entries.open('past', 'note', from).label = { text, shorter, short: shorter.at(-1) ?? text };
 }
 
 function addGroup(group: PastGroup, past: Past, entries: EntryStore, tick: TimelineTick): void {

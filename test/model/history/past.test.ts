@@ -105,6 +105,11 @@ describe('an outage that is over', () => {
     expect(open(past).entries).toEqual(['c restarted: down 5s (log of c)', 'c started (log of c)']);
   });
 
+  test('dates the note about its sources at the start of the log', () => {
+    const { timeline = [] } = open({ memberId: c, log: { from: ago(130), events: [] } }).view;
+    expect(timeline.find(({ short }) => short === 'looked back 2m')?.at).toBe(ago(130));
+  });
+
   test('sends no notification', () => {
     const notifier = createNotifier(3600);
     const { views } = open(quorumLoss, restarted, 120);
