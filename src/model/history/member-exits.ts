@@ -1,14 +1,16 @@
 import { timings } from '../core/timings.ts';
-import { estimateLoopExpiry, findOngoingLoop, isCrashLoop, type LoggedLoop, listShortRuns } from './crash-loop.ts';
+import { estimateLoopExpiry, findOngoingLoop, isCrashLoop, listShortRuns } from './crash-loop.ts';
 import { findLastStart, findOngoingEpisode, listEpisodes, type MemberExit } from './episodes.ts';
 import { findFrequentDisconnects } from './failed-starts.ts';
 import type { Moment } from './moment.ts';
 import { getProcessAge } from './process-start.ts';
 
-/** The closely spaced exits in a member's latest episodes. */
+/** A member's latest exits that follow each other closely, whether etcdoc watched them or read them. */
 export type ExitSeries = {
   /** Empty for a healthy member. */
   readonly exits: readonly MemberExit[];
+  /** The kubelet can count more restarts than there are known exits. */
+  readonly restarts: number;
   /** Whether there are so many exits that the member is unlikely to recover by itself. */
   readonly isLoop: boolean;
   /** Whether another exit is expected: the member has been neither up nor down for much longer than before. */
@@ -18,7 +20,18 @@ export type ExitSeries = {
 /** A longer run starts a new series: without the log, slower restarts cannot be told from maintenance. */
 const recoverySeconds = 100;
 
+/** The episodes and the local log each miss some of the same exits, so the longer list is used instead of their sum. */
 export function findRecentExits(moment: Moment, id: string): ExitSeries {
+  const series = findSeriesInEpisodes(moment, id);
+  const history = moment.sample.diagnostics?.exits?.find(({ memberId }) => memberId === id)?.history;
+  const loop = findOngoingLoop(history, moment.at);
+  if (loop === undefined) return series;
+  const logged = loop.runs.map((run): MemberExit => ({ ...run, evidence: 'files' }));
+  const exits = logged.length > series.exits.length ? logged : series.exits;
+  return { exits, restarts: loop.restarts, isLoop: true, isOngoing: true };
+}
+
+function findSeriesInEpisodes(moment: Moment, id: string): ExitSeries {
   const episodes = listEpisodes(moment, id);
   // A host that went away is another kind of fault, and a closed port alone does not prove an exit.
   const relevant = episodes
@@ -34,17 +47,8 @@ export function findRecentExits(moment: Moment, id: string): ExitSeries {
   const isOngoing = moment.at < expiresAt + (hasExited ? moment.sample.intervalSeconds * 1000 : 0);
   const reachesBack = exits.length === all.length && relevant.length === episodes.length;
   const isLoop = isCrashLoop(runs) || (isOngoing && reachesBack && wasLoopingBefore(moment, id, exits));
-  return { exits, isLoop, isOngoing };
+  return { exits, restarts: exits.length, isLoop, isOngoing };
 }
-
-export function isInCrashLoop(moment: Moment, id: string): boolean {
-  const { isLoop, isOngoing } = findRecentExits(moment, id);
-  return (isLoop && isOngoing) || findLoopInLog(moment, id) !== undefined;
-}
-
-/** The local log also shows the exits from before the first sample. */
-export const findLoopInLog = ({ sample, at }: Moment, id: string): LoggedLoop | undefined =>
-  findOngoingLoop(sample.diagnostics?.exits?.find(({ memberId }) => memberId === id)?.history, at);
 
 /** The peers' counters show exits before the first sample. They lack timestamps, so a new start is needed too. */
 function wasLoopingBefore(moment: Moment, id: string, exits: readonly MemberExit[]): boolean {

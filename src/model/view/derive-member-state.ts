@@ -1,7 +1,7 @@
 import type { Reading } from '../core/reading.ts';
 import { isBreached } from '../core/severity.ts';
 import { timings } from '../core/timings.ts';
-import { isInCrashLoop } from '../history/member-exits.ts';
+import { findRecentExits } from '../history/member-exits.ts';
 import { isJoining, measureLeaderless } from '../history/member-history.ts';
 import type { Moment } from '../history/moment.ts';
 import type { MetricId } from '../metrics/registry.ts';
@@ -52,7 +52,8 @@ export function deriveMemberState(evidence: StateEvidence, context: StateContext
   const current = deriveCurrentState(evidence, context);
   // A bad certificate or another cluster at its address explains the failures better than restarts do.
   if (isMisconfigured(member)) return current;
-  return isInCrashLoop(context.moment, member.id) ? { kind: 'crash-looping', current } : current;
+  const { isLoop, isOngoing } = findRecentExits(context.moment, member.id);
+  return isLoop && isOngoing ? { kind: 'crash-looping', current } : current;
 }
 
 function deriveCurrentState(evidence: StateEvidence, context: StateContext): CurrentMemberState {

@@ -118,6 +118,16 @@ test.each([
   expect(view.members.some(({ state }) => state.kind === 'crash-looping')).toBe(isLoop);
 });
 
+test('the exits in the local log are the evidence of a loop, and are not added to the same ones that were watched', () => {
+  const runs = [-20, -10, 2].map((end) => ({ endedAt: startTimeMs + end * 1000, seconds: 5, kind: 'killed' }));
+  const exit = { memberId: toMemberId('c'), at: startTimeMs + 2000, kind: 'killed', text: '', count: 3 };
+  const diagnostics = { exits: [{ ...exit, hasRestarted: false, history: { runs } }] };
+  const samples = simulateSamples(4, planExits([2]));
+  const { causes, findings } = makeView(samples.map((sample, at) => (at < 2 ? sample : { ...sample, diagnostics })));
+  expect(findings.find(({ check }) => check === 'repeated-failure')?.text).toBe('keeps restarting (3 restarts)');
+  expect(JSON.stringify(causes[0]?.evidence)).toContain('its process exited 3 times in the last 26s');
+});
+
 test('an exit that the peers notice in different samples counts once', () => {
   const connected = { [`etcd_network_active_peers{Local="x",Remote="${toMemberId('c')}"}`]: 1 };
   const peer = (at: number, noticedAt: number) =>

@@ -84,7 +84,9 @@ export function listCrashSteps({ commands, view, moment }: CauseContext, member:
   // A member that has lost its WAL exits at the first heartbeat.
   const hasData =
     (member.observedUptimeSeconds ?? 0) > 0 ||
-    findRecentExits(moment, member.id).exits.some(({ seconds = 0 }, index) => index > 0 && seconds > 0);
+    findRecentExits(moment, member.id).exits.some(
+      ({ seconds = 0, evidence }, index) => index > 0 && seconds > 0 && evidence === 'responses',
+    );
   return [
     commands.logs(member),
     onHost(member, 'df -h', 'on "no space left", free disk space'),

@@ -1,6 +1,6 @@
 import { countEpisodes, findEpisodeSeries } from '../../history/episode-series.ts';
 import { formatRestartCount } from '../../history/episodes.ts';
-import { findLoopInLog, findRecentExits } from '../../history/member-exits.ts';
+import { findRecentExits } from '../../history/member-exits.ts';
 import type { Moment } from '../../history/moment.ts';
 import { type Check, sharedRemedies } from '../check.ts';
 
@@ -29,6 +29,6 @@ export const repeatedFailureCheck: Check = {
 };
 
 function describeRestarts(moment: Moment, id: string): string {
-  const restarts = findLoopInLog(moment, id)?.restarts ?? findRecentExits(moment, id).exits.length;
+  const { restarts } = findRecentExits(moment, id);
   return `keeps restarting${restarts > 1 ? ` (${formatRestartCount(restarts)} restarts)` : ''}`;
 }
