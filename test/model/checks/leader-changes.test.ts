@@ -60,3 +60,11 @@ test('needs 15 minutes of history unless the lifetime count is below the thresho
   expect(listUnmeasuredFor('leader-changes', sampleEvery(5, 900, planChangeCount(4)))).toEqual([]);
   expect(listUnmeasuredFor('leader-changes', sampleEvery(5, 5, planChangeCount(3)))).toEqual([]);
 });
+
+test('does not pass on the count of one member, which can have missed the elections', () => {
+  const planCounts = (at: number) => ({
+    ...{ a: { page: makePage(at, { [family]: 9 }) }, b: { page: makePage(at, { [family]: 9 }) } },
+    c: { page: makePage(at, { [family]: 1 }) },
+  });
+  expect(listUnmeasuredFor('leader-changes', sampleEvery(5, 5, planCounts))).toHaveLength(1);
+});

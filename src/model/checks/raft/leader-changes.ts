@@ -1,10 +1,8 @@
 import { formatDuration, formatTimes, plural } from '../../../util/format.ts';
 import { inEtcdArg } from '../../core/step.ts';
-import { leaderChangeFamily } from '../../history/past/elections.ts';
-import { sumSeries } from '../../sample/series-index.ts';
+import { findStableSince } from '../../history/past/elections.ts';
 import { minLeaderLosses } from '../../view/leader-contact.ts';
 import { countLeaderChanges, leaderChangeThreshold, measureStableSeconds } from '../../view/leadership.ts';
-import type { MemberView } from '../../view/view.ts';
 import {
   type Check,
   type CheckContext,
@@ -52,11 +50,10 @@ export const leaderChangesCheck: Check = {
     if ('text' in withoutApi) return withoutApi;
     const { warning = Infinity, critical = Infinity } = getThresholds(context);
     const { moment } = context;
-    const knownSeconds = moment.firstAfterGap === 0 ? facts.leader.coveredSeconds : moment.historySeconds();
-    if (knownSeconds >= windowSeconds) return [];
-    const threshold = Math.max(1, Math.min(warning, critical));
-    if (facts.members.some((member) => hasFewerTotalChanges(member, threshold))) return [];
-    return markUnmeasured(windowSeconds - knownSeconds);
+    const listedSeconds = moment.firstAfterGap === 0 ? facts.leader.coveredSeconds : moment.historySeconds();
+    const countedSeconds = (moment.at - findStableSince(moment.sample, Math.min(warning, critical) - 1)) / 1000;
+    const knownSeconds = Math.max(listedSeconds, countedSeconds);
+    return knownSeconds >= windowSeconds ? [] : markUnmeasured(windowSeconds - knownSeconds);
   },
 };
 
@@ -64,12 +61,6 @@ const getThresholds = ({ thresholds, getLevels }: CheckContext): CheckContext['t
   ...thresholds,
   ...getLevels('leaderChanges'),
 });
-
-/** A member that has run for 15 minutes and counted fewer changes in all that time needs no history. */
-const hasFewerTotalChanges = ({ sample, readings }: MemberView, threshold: number): boolean =>
-  (readings.uptimeSeconds.value ?? 0) >= windowSeconds &&
-  (sample.metrics === undefined ? Infinity : (sumSeries(sample.metrics.set, leaderChangeFamily) ?? Infinity)) <
-    threshold;
 
 export const leaderLostCheck: Check = {
   id: 'leader-lost',

@@ -104,15 +104,16 @@ function classifyElection(events: readonly LogEvent[], hasVoted: boolean): Parti
 }
 
 /**
- * A voter that has counted one leader change has known only the current leader. If that is true of a majority, there
- * was no election since the last of them had time to find it. Returns Infinity otherwise.
+ * Returns the time since which a majority of the voters has counted at most `maxLeaders` leaders, or Infinity. A voter
+ * counts the leader that it finds at its start too, so one leader means that there was no election.
  */
-export function findStableSince(sample: Pick<ClusterSample, 'members' | 'unasked'>): number {
+export function findStableSince(sample: Pick<ClusterSample, 'members' | 'unasked'>, maxLeaders = 1): number {
   const { members, unasked = [] } = sample;
   const voters = members.filter((member) => !isLearner(member));
-  const starts = voters.flatMap(({ metrics }) =>
-    metrics && sumSeries(metrics.set, leaderChangeFamily) === 1 ? (getLocalStartTime(metrics) ?? []) : [],
-  );
+  const starts = voters.flatMap(({ metrics }) => {
+    const leaders = (metrics && sumSeries(metrics.set, leaderChangeFamily)) ?? 0;
+    return leaders >= 1 && leaders <= maxLeaders ? (getLocalStartTime(metrics) ?? []) : [];
+  });
   const leader = findReportedLeader(sample);
   const leaderStart = getLocalStartTime(
     members.find(({ id }) => leader.state === 'leader' && id === leader.id)?.metrics,
