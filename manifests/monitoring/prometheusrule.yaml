@@ -439,7 +439,7 @@ spec:
         - alert: EtcdPastTrouble
           expr: max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="past-trouble", severity=~"warning|critical"}) > 0
           annotations:
-            summary: "etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ $labels.member }}: the member has had stalls or failures since it started."
+            summary: "etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ $labels.member }}: the member has had stalls or failures that are over."
             description: Run etcdoc diagnose logs on its host to see when.
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#slow-disk'
         - alert: EtcdElectionTimeout

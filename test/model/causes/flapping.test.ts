@@ -30,7 +30,9 @@ test('a series adds a clause while the member is away, and is the problem in bet
 test('the series raises one alert, and ends when no episode follows', () => {
   const { alerts, findings } = simulateView(180, planPauses(90));
   expect(alerts.filter(({ check }) => check === 'repeated-failure')).toMatchObject([{ flaps: 0 }]);
-  expect(findings).toEqual([]);
+  expect(findings).toMatchObject([
+    { check: 'past-trouble', text: 'was unresponsive for 10s, until 14:01:20 (3 failures in the last 15 min)' },
+  ]);
 });
 
 test('an episode that lasts much longer than the others is an outage of its own', () => {

@@ -7,6 +7,7 @@ import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { assessCluster } from '../../../src/model/summary/verdict.ts';
 import { createPeriod } from '../../../src/model/timeline/period/period.ts';
+import type { ClusterView } from '../../../src/model/view/view.ts';
 import { summarizePeriod } from '../../../src/report/period/summary.ts';
 import { replayOpening } from '../../oracle/late-opening.ts';
 import { type MemberPlans, simulateSamples } from '../causes/views.ts';
@@ -57,6 +58,9 @@ function open(past: PastSample, plans: MemberPlans = () => ({}), seconds = 4) {
   const { badge, headline } = getDiagnosis(view);
   return { monitor, views, view, entries, line: `${badge.label} ${headline}` };
 }
+
+const listPastTroubles = ({ findings }: ClusterView) =>
+  findings.filter(({ check }) => check === 'past-trouble').map(({ subjectName, text }) => `${subjectName}: ${text}`);
 
 const startedAgo =
   (age: number, page: Page = {}) =>
@@ -110,6 +114,22 @@ describe('an outage that is over', () => {
     expect(timeline.find(({ short }) => short === 'looked back 2m')?.at).toBe(ago(130));
   });
 
+  test('is reported by past-trouble, as it is after it was watched', () => {
+    const planOutage: MemberPlans = (seconds) => {
+      if (seconds < 10) return {};
+      if (seconds >= 46) return { a: startedAgo(-45)(seconds), b: startedAgo(-45)(seconds) };
+      const page = makePage(seconds, { etcd_server_has_leader: 0 });
+      return { a: 'down', b: 'down', c: { page, status: { leaderId: undefined } } };
+    };
+    const watched = open({}, planOutage, 60);
+    for (const { view } of [open(quorumLoss, restarted), watched])
+      expect(listPastTroubles(view)).toEqual([
+        expect.stringMatching(/^a: was down for 36s, until /),
+        expect.stringMatching(/^b: was down for 36s, until /),
+        expect.stringMatching(/^cluster: writes failed for 3[68]s in the last 15 min$/),
+      ]);
+  });
+
   test('sends no notification', () => {
     const notifier = createNotifier(3600);
     const { views } = open(quorumLoss, restarted, 120);
@@ -130,8 +150,10 @@ describe('an outage that is over', () => {
     expect(result && summarizePeriod(result)).toMatch(/Before the first sample, at 13:57:20: quorum was lost\.$/);
   });
 
-  test('leaves line 1 after 15 minutes', () => {
-    expect(open(quorumLoss, restarted, 780).line).toBe('HEALTHY 3/3 members up. Tolerates 1 failure.');
+  test('leaves line 1 and the findings after 15 minutes', () => {
+    const { line, view } = open(quorumLoss, restarted, 780);
+    expect(line).toBe('HEALTHY 3/3 members up. Tolerates 1 failure.');
+    expect(listPastTroubles(view)).toEqual([]);
   });
 
   test('is found in the WAL alone', () => {
@@ -268,7 +290,8 @@ test('a stalled fsync is dated by the log', () => {
 test('a planned reboot is only an event', () => {
   const cordons = written([0, 0], { kind: 'cordon', node: 'b', age: 300 }, { kind: 'uncordon', node: 'b', age: 90 });
   const past = { ...cordons, ...logged([200, 'peer-closed', b], [150, 'peer-back', b]) };
-  const { line, entries } = open(past, (seconds) => ({ b: startedAgo(151)(seconds) }));
+  const { line, entries, view } = open(past, (seconds) => ({ b: startedAgo(151)(seconds) }));
+  expect(listPastTroubles(view)).toEqual([]);
   expect(line).toBe('HEALTHY 3/3 members up. Tolerates 1 failure.');
   expect(entries).toEqual(['b restarted while cordoned: down 50s (log of c)']);
 });
