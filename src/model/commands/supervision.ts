@@ -59,7 +59,9 @@ export const createSupervisionSteps = (
     const where = `${goal} on ${joinLabels(members)}${turns}`;
     const flag = `quota-backend-bytes=${bytes}`;
     if (manifest !== undefined) {
-      const edits = String.raw`-e '/--quota-backend-bytes=/d' -e 's/^\( *- \)etcd$/&\n\1--${flag}/'`;
+      // etcd does not start with both the flag and the variable, so the variable gets another name.
+      const unset = "-e '/--quota-backend-bytes=/d' -e 's/ETCD_QUOTA_/UNUSED_QUOTA_/'";
+      const edits = String.raw`${unset} -e 's/^\( *- \)etcd$/&\n\1--${flag}/'`;
       return onHost(where, `sed -i ${edits} ${manifest}`, 'restarts etcd; kubeadm upgrade undoes it');
     }
     if (configFile !== undefined) {

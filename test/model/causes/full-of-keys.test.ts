@@ -110,3 +110,11 @@ test.each(['', '    - --quota-backend-bytes=1\n'])('the edit of a kubeadm manife
   const edited = execFileSync('sh', ['-c', command], { input: toManifest('', flag), encoding: 'utf8' });
   expect(edited).toBe(toManifest('    - --quota-backend-bytes=42\n', ''));
 });
+
+test('the edit of a kubeadm manifest disables the quota variable, which conflicts with the flag', () => {
+  const step = createCommands('kubeadm').setQuota('Raise it', [{ label: 'a' }], 42);
+  const command = typeof step === 'string' ? '' : step.command.replace('-i ', '').replace(/\S+$/, '');
+  const input = '    - etcd\n    env:\n    - name: ETCD_QUOTA_BACKEND_BYTES\n      value: "1"\n';
+  const edited = execFileSync('sh', ['-c', command], { input, encoding: 'utf8' });
+  expect([edited.includes('--quota-backend-bytes=42'), edited.includes('ETCD_')]).toEqual([true, false]);
+});
