@@ -9,6 +9,7 @@ import { allSettings, type SettingKey } from '../src/cli/options/settings.ts';
 import { diagnosticEntries } from '../src/diagnostics/diagnostics.ts';
 import { checkIds, toThresholdId } from '../src/model/core/check-id.ts';
 import { chartIds } from '../src/model/core/traits.ts';
+import { drainConditions } from '../src/model/maintenance/drain-conditions.ts';
 import { metricIds } from '../src/model/metrics/registry.ts';
 import { allCauseIds } from '../src/model/view/cause.ts';
 import { paneIds } from '../src/model/view/view-options.ts';
@@ -32,6 +33,7 @@ const ids = new Set<string>([
   ...metricIds.map(toThresholdId),
   ...allCauseIds,
   ...catalogue.filter(({ reports }) => reports !== undefined).flatMap(listNames),
+  ...drainConditions.map(({ id }) => id),
   ...chartIds,
   ...paneIds,
   ...diagnosticIds,

@@ -9,6 +9,7 @@ import { type ActionPlan, isPlan, type NoPlan, type PlanStep } from '../model/ac
 import { describePlanStep } from '../model/actions/steps.ts';
 import type { ActionId } from '../model/core/option-values.ts';
 import { formatStep, isPresent, type Step } from '../model/core/step.ts';
+import { listIgnored, summarizeConditions } from '../model/maintenance/condition-text.ts';
 import { clean, cleanLines, formatJson, type PrintableText } from '../text/clean.ts';
 import { formatBytes, formatSeconds } from '../util/format.ts';
 import { formatIsoTime, formatRfc3339 } from '../util/time.ts';
@@ -39,6 +40,12 @@ export const formatRunLine = (label: string, text: string, at?: number): Printab
 
 export const formatStepOutcome = ({ status, text }: StepOutcome, at?: number): PrintableText =>
   formatRunLine(outcomeLabels[status], text, at);
+
+/** The conditions behind the approval of a drain, if the run gave one. */
+export const formatGateLines = ({ outcomes }: ActionResult, at?: number): readonly PrintableText[] =>
+  summarizeConditions(outcomes.at(-1)?.conditions ?? []).map(([group, texts]) =>
+    formatRunLine('gate', `${group}: ${texts.join('; ')}`, at),
+  );
 
 /** Replaces the live progress line when the output is a log. */
 export const formatWaitingLine = (reason: string, at: number): PrintableText => formatRunLine('waiting', reason, at);
@@ -86,6 +93,7 @@ type ActionReport = {
 export function formatActionJson(report: ActionReport): PrintableText {
   const { action, at, exitCode, planned, result, members, note } = report;
   const plan = isPlan(planned) ? planned : undefined;
+  const conditions = result?.outcomes.at(-1)?.conditions;
   const json = {
     schema: 'etcdoc.action/v1',
     at: formatIsoTime(at),
@@ -107,6 +115,7 @@ export function formatActionJson(report: ActionReport): PrintableText {
     })),
     notDone: (result?.remaining ?? []).map(toStepJson),
     ...(result?.state !== undefined && { state: result.state }),
+    ...(conditions && { ignored: listIgnored(conditions) }),
     ...(note !== undefined && { note }),
     ...(members && { members: toMemberStatesJson(members) }),
   };

@@ -1,5 +1,6 @@
 import type { Step } from '../model/core/step.ts';
 import { answerLabels, type DrainAssessment, getDrainExitCode } from '../model/maintenance/can-drain.ts';
+import { describeWayThrough, summarizeConditions } from '../model/maintenance/condition-text.ts';
 import { explainDenial, listAuthErrors } from '../model/sample/connection-errors.ts';
 import { formatCause } from '../model/view/cause.ts';
 import { explainFailedSetup } from '../model/view/failed-discovery.ts';
@@ -23,10 +24,16 @@ export function formatNoMember(view: ClusterView): PrintableText {
   return cleanLines(wrapParagraph(`no member was found${detail}`, 'UNKNOWN: ') + advice);
 }
 
+/** The answer for one member lists its conditions. Among several answers, each names only what it has not checked. */
 export function formatDrainAnswers(drains: readonly DrainAssessment[], isForAll: boolean): PrintableText {
-  const answers = drains.flatMap(({ label, leader, answer, reasons, first }) => [
-    wrapParagraph(`${answerLabels[answer]}, ${reasons.join('; ')}`, `${label}${leader ? ' (leader)' : ''}: `),
+  const answers = drains.flatMap(({ label, leader, answer, reasons, caveats, conditions, first, ignorable }) => [
+    wrapParagraph(
+      `${answerLabels[answer]}, ${[...reasons, ...(isForAll ? caveats : [])].join('; ')}`,
+      `${label}${leader ? ' (leader)' : ''}: `,
+    ),
+    ...(isForAll ? [] : summarizeConditions(conditions)).map(([group, texts]) => formatGroup(group, texts)),
     formatPrerequisites(first),
+    ignorable.length > 0 ? wrapParagraph(describeWayThrough(ignorable), '  or:    ') : '',
   ]);
   // Explains exit code 0 although the leader has no yes. It has no verdict word, because scripts can match those.
   if (isForAll && getDrainExitCode(drains, isForAll) === 0)
@@ -34,12 +41,28 @@ export function formatDrainAnswers(drains: readonly DrainAssessment[], isForAll:
   return cleanLines(answers.join(''));
 }
 
+/** Results share a line if they fit. Otherwise each starts its own. */
+function formatGroup(group: string, texts: readonly string[]): string {
+  const label = `  ${group.padEnd(12)}`;
+  const joined = wrapParagraph(texts.join('; '), label);
+  if (!joined.trimEnd().includes('\n')) return joined;
+  return texts.map((text, index) => wrapParagraph(text, index === 0 ? label : ' '.repeat(label.length))).join('');
+}
+
 /** Progress output while waiting for a member to become safe to stop. */
 export function formatDrainProgress(drain: DrainAssessment): PrintableText {
-  const { label, answer, brief, secondsLeft, isTransient, first } = drain;
+  const { label, answer, brief, secondsLeft, isTransient, first, ignorable } = drain;
   const remaining = secondsLeft === undefined ? '' : `; ${formatDuration(secondsLeft)} left`;
   const steps = formatPrerequisites(first.filter((step) => !isTransient || typeof step === 'object'));
-  return cleanLines([clean(`${label}: ${answerLabels[answer]}, ${brief}${remaining}`), '\n', steps].join(''));
+  return cleanLines(
+    [
+      clean(
+        `${label}: ${answerLabels[answer]}, ${brief}${remaining}${ignorable.length > 0 ? `; ${describeWayThrough(ignorable)}` : ''}`,
+      ),
+      '\n',
+      steps,
+    ].join(''),
+  );
 }
 
 /** Tells a user who waits for the leader that waiting is not enough. */

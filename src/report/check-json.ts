@@ -1,6 +1,7 @@
 import type { Reading, UnknownValue } from '../model/core/reading.ts';
 import { formatStep, toShortStep } from '../model/core/step.ts';
 import { assessDrains, type DrainAssessment } from '../model/maintenance/can-drain.ts';
+import { listIgnored } from '../model/maintenance/condition-text.ts';
 import { getMetric, getReading, listCustomMetricIds } from '../model/metrics/custom-metrics.ts';
 import type { MetricEntry } from '../model/metrics/registry/entry.ts';
 import { metricIds } from '../model/metrics/registry.ts';
@@ -185,9 +186,21 @@ function toCauseJson({ cause, name, formerNameOf }: NamedCause): CheckV1['causes
   };
 }
 
-export function toDrainJson({ memberId, label, answer, reasons, first }: DrainAssessment) {
-  return { member: memberId, name: label, answer, reasons, first: first.map(formatStep) };
+function toDrainJson({ memberId, label, answer, reasons, caveats, first }: DrainAssessment) {
+  return { member: memberId, name: label, answer, reasons: [...reasons, ...caveats], first: first.map(formatStep) };
 }
+
+/** The answer of `--can-drain`, which also has the result of every condition. */
+export const toGateJson = (drain: DrainAssessment) => ({
+  ...toDrainJson(drain),
+  conditions: drain.conditions.map(({ id, status, results }) => ({
+    id,
+    status,
+    reasons: results.map(({ reason }) => reason),
+  })),
+  ignorable: drain.ignorable,
+  ignored: listIgnored(drain.conditions),
+});
 
 export const formatCheckJson: ViewFormatter = (view, options) =>
   redactUrls(formatJson(buildCheckReport(view, options), 2));

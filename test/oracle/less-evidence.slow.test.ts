@@ -59,7 +59,7 @@ function restsOnEarlierSamples(full: ClusterView, reduced: ClusterView): boolean
 
 /** Only its own metrics show that a member is slow. Like `drain-ready`, the screen then names that gap. */
 const admitsUnknownLatency = (full: ClusterView, text: string): boolean =>
-  /disk latency of .* is unknown/.test(text) &&
+  /disk latency.* not checked/i.test(text) &&
   full.findings.some(({ check, severity }) => severity !== 'info' && findCheck(check)?.tags?.includes('latency'));
 
 function listStrongerClaims(full: ClusterView, reduced: ClusterView): string[] {

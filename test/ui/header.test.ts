@@ -84,10 +84,12 @@ describe.each([40, 60, 80, 120, 200])('at %d columns', (columns) => {
 
 describe('line 2', () => {
   test('names the members that are safe to take down, and counts leader changes', () => {
-    expect(toText(drawTestHeader(healthy, 100)[1])).toMatch(
-      /^Safe to take down: cp-1 or cp-3\. For cp-2, move the leader first\. +leader changes \(1h\): 0$/,
+    expect(toText(drawTestHeader(healthy, 120)[1])).toMatch(
+      /^Safe to take down: cp-1 or cp-3\. For cp-2, move the leader first\. Next start not checked\. +leader changes \(1h\): 0$/,
     );
-    expect(toText(drawTestHeader(healthy, 80)[1])).toMatch(/^Safe to take down: cp-1 or cp-3\. +leader changes/);
+    expect(toText(drawTestHeader(healthy, 80)[1])).toMatch(
+      /^Safe to take down cp-1 or cp-3\. Next start not checked\. +leader changes/,
+    );
   });
 
   test.each([

@@ -1,7 +1,9 @@
-import type { PlanStep, WaitUntilSafeStep } from '../../model/actions/plan.ts';
-import { formatStep } from '../../model/core/step.ts';
+import type { StepOutcome } from '../../model/actions/outcome.ts';
+import type { WaitUntilSafeStep } from '../../model/actions/plan.ts';
+import { formatStep, isPresent } from '../../model/core/step.ts';
 import { timings } from '../../model/core/timings.ts';
 import { answerLabels, assessDrain, type DrainAssessment } from '../../model/maintenance/can-drain.ts';
+import { describeWayThrough } from '../../model/maintenance/condition-text.ts';
 import { describeUnseenLinks } from '../../model/maintenance/peer-links.ts';
 import { getLinkDetectionSeconds } from '../../model/metrics/silent-links.ts';
 import { hasIssue } from '../../model/view/member-state.ts';
@@ -16,7 +18,7 @@ import { applyProbe, assumeProbePasses, ignoreSlowWrites, listRemainingMembers, 
 /** Allows for the delay between scrapes. */
 const marginSeconds = 3;
 
-type Approval = { readonly isApproved: true; readonly text: string; readonly nextSteps?: readonly PlanStep[] };
+type Approval = Pick<StepOutcome, 'text' | 'nextSteps' | 'conditions'> & { readonly isApproved: true };
 
 /** Why an attempt has to be repeated: the gate's refusals, or a change of the lock or the leader. */
 type FailedAttempt = {
@@ -47,7 +49,10 @@ export const runReadyStep: RunStep<WaitUntilSafeStep> = async function* (step, c
     for (let view = context.view; ; view = await refresh(1000)) {
       const waitingIds = await consultWaitList(view, step, waitList);
       const attempt = await attemptDrain({ ...view, waitingIds }, step, context, elapsed());
-      if (attempt.isApproved) return { text: attempt.text, seconds: elapsed(), nextSteps: attempt.nextSteps };
+      if (attempt.isApproved) {
+        const { text, nextSteps, conditions } = attempt;
+        return { text, seconds: elapsed(), nextSteps, conditions };
+      }
       const { id, text, key = id } = attempt;
       blockedSince = attempt.isTransient ? undefined : (blockedSince ?? elapsed());
       if (cancelled.aborted) throw new Error(text);
@@ -106,7 +111,8 @@ async function attemptDrain(
   waitedSeconds: number,
 ): Promise<Approval | FailedAttempt> {
   const { id, label } = step.member;
-  const assess = (current: ClusterView) => assessDrain(current, findMember(current, step.member));
+  const assess = (current: ClusterView) =>
+    assessDrain({ ...current, ignoredReasons: step.ignoredReasons }, findMember(current, step.member));
   const expected = assess(assumeProbePasses(view));
   if (!isGateOpen(expected, step)) return refuseDrain(expected, view, context);
   // A broken link between followers shows only in their heartbeat metrics, which take a while to change.
@@ -132,7 +138,8 @@ async function attemptDrain(
     return wait('lock-unknown', 'the lock is not confirmed');
   return {
     isApproved: true,
-    text: `${answerLabels.yes}, ${label} is safe to take down now: ${drain.reasons.join('; ')}`,
+    text: `${answerLabels.yes}, ${label} is safe to take down now: ${[...drain.reasons, ...drain.caveats].join('; ')}`,
+    conditions: drain.conditions,
   };
 }
 
@@ -152,13 +159,14 @@ function approveTransfer(view: ClusterView, step: WaitUntilSafeStep): Approval {
 const wait = (id: string, text: string): FailedAttempt => ({ isApproved: false, id, text, isTransient: true });
 
 function refuseDrain(drain: DrainAssessment, { members }: ClusterView, context: StepContext): FailedAttempt {
-  const { answer, reasons, blockers } = drain;
+  const { answer, reasons, blockers, ignorable } = drain;
   if (answer === 'after') {
     const text = 'it has become the leader: run the command again, or add --yes to allow a leader transfer';
     return { isApproved: false, id: 'leader', text, isTransient: false };
   }
   const lock = blockers.find(({ id }) => id === 'lock');
-  const text = [...reasons, ...(lock ? [formatStep(lock.remedy)] : [])].join('; ');
+  const advice = [lock && formatStep(lock.remedy), ignorable.length > 0 && describeWayThrough(ignorable)];
+  const text = [...reasons, ...advice.filter(isPresent)].join('; ');
   // The transfer itself can have cut a voter off, and must then be undone soon.
   const isTransient = drain.isTransient && !(hasMovedLeader(context) && members.some(hasLostLeader));
   return { isApproved: false, id: blockers[0]?.id ?? '', key: lock?.reason, text, isTransient };

@@ -4,7 +4,7 @@ import { addDefragFlags } from '../options/defrag-settings.ts';
 import { addHelp, type HelpSections } from '../options/help.ts';
 import { pointToHelp } from '../options/help-pointer.ts';
 import { asEnum, asSeconds, asTimeOrAge } from '../options/parsers.ts';
-import { addActionFlags, addConnectionFlags } from '../options/shared-flags.ts';
+import { addActionFlags, addConnectionFlags, createIgnoreOption } from '../options/shared-flags.ts';
 import { splitCommaList } from '../options/user-input.ts';
 import { version } from '../process/version.ts';
 import type { RescueFlags } from '../run/maintenance/maintenance.ts';
@@ -176,6 +176,7 @@ export function createDrainReadyCommand(): Command {
       'with --wait, also accept a restart after this time or age, such as 10m',
       asTimeOrAge('--since'),
     )
+    .addOption(createIgnoreOption('accept').conflicts(['wait', 'release']))
     .option('--timeout <time>', 'maximum time to wait, in seconds or with a unit', asSeconds(1)('--timeout'), 1800);
   return configureAction(command, async () => (await load()).runDrainReady, {
     examples: [

@@ -24,6 +24,7 @@ import {
   addConnectionFlags,
   createEnumOption,
   createFailOnOption,
+  createIgnoreOption,
   createOutputOption,
 } from '../options/shared-flags.ts';
 import { setRunner } from './set-runner.ts';
@@ -113,6 +114,7 @@ export function createCheckCommand(): Command {
     .option('--can-drain <member>', 'check whether a member (name, node, id or all) is safe to take down now')
     .option('--wait <time>', 'with --can-drain, wait up to this long for a yes, such as 10m', asSeconds(1)('--wait'))
     .option('--write-test', 'with --can-drain, send test writes that change nothing, to verify the disks')
+    .addOption(createIgnoreOption('with --can-drain, accept'))
     .addOption(upgradeTo)
     .option('--backups <dir>', 'with --upgrade-to, the snapshot directory (default: discovered)')
     .option('-v, --verbose', 'show all details and the result of every check')

@@ -1,6 +1,7 @@
 import { Command, Option } from 'commander';
+import { ignorableReasons } from '../../model/core/option-values.ts';
 import { addHelp, configureHelp, setBriefDescription } from './help.ts';
-import { asEnum } from './parsers.ts';
+import { asEnum, asList } from './parsers.ts';
 import { addFlags, type FlagValues, getFlagName } from './read-settings.ts';
 import { type ConnectionKey, connectionKeys } from './settings.ts';
 
@@ -90,3 +91,9 @@ export const createFailOnOption = (): Option =>
   new Option('--fail-on <severity>', 'lowest severity that exits with 1: warning or critical')
     .argParser(asEnum(['warning', 'critical'])('--fail-on'))
     .default('critical');
+
+/** The flag can be repeated, and takes a comma-separated list. */
+export const createIgnoreOption = (prefix: string): Option =>
+  new Option('--ignore <reason>', `${prefix} a refusal that names this reason, such as latency`).argParser(
+    (text, earlier: readonly string[] = []) => [...earlier, ...asList(asEnum(ignorableReasons))('--ignore')(text)],
+  );

@@ -31,6 +31,8 @@ type PodContainer = {
   /** The command and its arguments. A shell script is a single argument. */
   readonly args: readonly string[];
   readonly environment: Variables;
+  /** Where the container has a volume of any kind. */
+  readonly mountPaths: readonly string[];
   /** Maps a container path to the host. An unmounted path is returned unchanged. */
   readonly toHostPath: (path: string) => string;
 };
@@ -163,6 +165,9 @@ export function parsePodContainers(manifest: unknown): PodContainer[] {
       (arg) => toFlagValue(arg) ?? [],
     ),
     environment: Object.fromEntries(readPairs(getNested(container, 'env'), ['name'], ['value'])),
+    mountPaths: readPairs(getNested(container, 'volumeMounts'), ['mountPath'], ['name']).map(([path]) =>
+      trimTrailingSlashes(path),
+    ),
     toHostPath: createPathMapper(readPairs(getNested(container, 'volumeMounts'), ['mountPath'], ['name']), volumes),
   }));
 }

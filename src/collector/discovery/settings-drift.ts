@@ -3,7 +3,7 @@ import type { SettingDifference, SettingsDrift } from '../../model/sample/next-s
 import { deferredFs } from '../../system/guarded-fs/deferred-fs.ts';
 import { pathExists } from '../../system/regular-file.ts';
 import { tryOr } from '../../system/try-or.ts';
-import { shorten } from '../../text/shorten.ts';
+import { shorten, shortenAll } from '../../text/shorten.ts';
 import { getNested } from '../../util/json.ts';
 import { isSameDataDir } from './discover.ts';
 import { listEtcdArgValues, type RancherProduct, readRancherSettings } from './distributions/rancher.ts';
@@ -45,7 +45,7 @@ export function findDrift(host: HostFiles, next: NextStart, facts: ProcessFacts)
   return {
     differences: differences.slice(0, maxDifferences).map(hideSecrets),
     changedAt: Math.round(Math.max(0, ...files.map((file) => readChangeTime(host, file)))),
-    otherManifest: differences.length > 0 && configured ? findOtherManifest(host, configured) : undefined,
+    otherManifest: differences.length > 0 && configured ? listOtherManifests(host, configured)[0] : undefined,
     uncompared: uncompared && shorten(uncompared),
   };
 }
@@ -57,7 +57,7 @@ function compareStart(host: HostFiles, configured: Launch, running: Launch, fact
   const files = [path, ...(unit?.files ?? []), ...variableSources.map(({ file }) => file)];
   const isEdited = files.some((file) => readChangeTime(host, file) > facts.startedAt);
   // Air-gapped sites give an image the tag that kubeadm expects, so a tag counts only if the pod can be an older one.
-  const canBeOld = () => unit !== undefined || isEdited || findOtherManifest(host, configured) !== undefined;
+  const canBeOld = () => unit !== undefined || isEdited || listOtherManifests(host, configured).length > 0;
   return [
     ...compareVersion(configured, facts).filter((version) => isDifferent(version) && canBeOld()),
     ...compareLaunches(configured, running, isEdited),
@@ -216,14 +216,13 @@ function compareConfig(
 }
 
 /** The kubelet reads every file whose name does not start with a dot, and runs only one pod of each name. */
-function findOtherManifest(host: HostFiles, { path, server, unit }: Launch): string | undefined {
-  if (server.image === undefined || unit !== undefined) return undefined;
+export function listOtherManifests(host: HostFiles, { path, server, unit }: Launch): readonly string[] {
+  if (server.image === undefined || unit !== undefined) return [];
   const readPodName = (file: string) => {
     const read = readHostYaml(host, file);
     return read.state === 'value' ? getNested(read.value, 'metadata', 'name') : undefined;
   };
   const name = readPodName(path);
   const files = host.list(dirname(path)).flatMap((file) => (file.startsWith('.') ? [] : `${dirname(path)}/${file}`));
-  const other = files.find((file) => file !== path && name !== undefined && readPodName(file) === name);
-  return other && shorten(other);
+  return shortenAll(files.filter((file) => file !== path && name !== undefined && readPodName(file) === name));
 }

@@ -1,5 +1,6 @@
 import type { MemberNode } from '../../model/sample/kubernetes-sample.ts';
-import { shorten } from '../../text/shorten.ts';
+import { shorten, shortenAll } from '../../text/shorten.ts';
+import { isIpAddress } from '../../util/address.ts';
 import { isRecord } from '../../util/json.ts';
 import { maxDateMs } from '../../util/time.ts';
 import { readObjectEnvelope } from './object-envelope.ts';
@@ -14,7 +15,10 @@ export type ObjectPart = unknown;
 /** A field's JSON name and protobuf number. */
 type FieldName = readonly [name: string, number: number];
 
-export type NodeState = Pick<MemberNode, 'cordoned' | 'cordonedAt' | 'ready' | 'bootId' | 'kubeletVersion'>;
+export type NodeState = Pick<
+  MemberNode,
+  'cordoned' | 'addresses' | 'cordonedAt' | 'ready' | 'bootId' | 'kubeletVersion'
+>;
 
 export const parseNodeState = (value: Uint8Array): NodeState | undefined => parseObjectAs(value, 'Node', toNodeState);
 
@@ -23,10 +27,12 @@ export function toNodeState(node: ObjectPart): NodeState {
   const info = getField(getStatus(node), 'nodeInfo', 7);
   const bootId = getStringField(info, 'bootID', 3);
   const version = cordoned ? getStringField(info, 'kubeletVersion', 7) : '';
+  const addresses = shortenAll(listAddresses(node).filter(isIpAddress));
   return {
     cordoned,
     cordonedAt: cordoned ? findCordonTime(node) : undefined,
     ready: isReady(node),
+    ...(addresses.length > 0 && { addresses }),
     ...(bootId && { bootId: shorten(bootId) }),
     ...(version && { kubeletVersion: shorten(version) }),
   };
@@ -41,9 +47,10 @@ export const parseRebootEvent = (value: Uint8Array): { readonly at: number; read
 
 /** Returns both IP addresses and host names. */
 export const parseNodeAddresses = (value: Uint8Array): readonly string[] | undefined =>
-  parseObjectAs(value, 'Node', (node) =>
-    getListField(getStatus(node), 'addresses', 5).map((item) => getStringField(item, 'address', 2)),
-  );
+  parseObjectAs(value, 'Node', listAddresses);
+
+const listAddresses = (node: ObjectPart): readonly string[] =>
+  getListField(getStatus(node), 'addresses', 5).map((item) => getStringField(item, 'address', 2));
 
 /** Returns epoch ms. */
 export const parseNodeCreation = (value: Uint8Array): number | undefined =>

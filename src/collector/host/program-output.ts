@@ -1,12 +1,11 @@
 import { loadProgram } from '../../system/guarded-fs/load-program.ts';
 
-const timeoutMs = 1000;
-
 /** Runs a program that responds at once. Returns undefined if it fails. */
 export async function readProgramOutput(
   program: string,
   args: readonly string[],
   env = process.env,
+  timeoutMs = 1000,
 ): Promise<string | undefined> {
   try {
     await loadProgram(program);

@@ -5,28 +5,36 @@ import type { StartFault } from '../../model/sample/local-node.ts';
 import { getUrlPort, isLoopback, stripBrackets } from '../../util/address.ts';
 import { splitUrls } from '../discovery/urls.ts';
 import { listListeners } from '../host/member-process.ts';
-import { isExpandedLater, isGenerated, type StartContext } from './start-context.ts';
+import { areSettingsProven, isExpandedLater, isGenerated, type StartContext } from './start-context.ts';
 
 type Port = 'client' | 'peer';
 
 /** Compares the URLs that etcd would listen on with the host's addresses, the member list and the API server. */
 export function findAddressFaults(context: StartContext): readonly StartFault[] {
-  const { launch, addresses, member, apiServer } = context;
+  const { launch, addresses, member, apiServer, isApiServerFailing } = context;
+  const isProven = areSettingsProven(context);
   // A container that a unit runs can have a network of its own.
   if (addresses === undefined || (launch.unit !== undefined && launch.program === undefined)) return [];
   return [
     findForeignAddress(context),
     findMovedMember(context),
-    findUnservedUrl(context, 'peer', member?.peerUrls),
-    findUnservedUrl(context, 'client', apiServer?.endpoints),
+    !isProven && findUnservedUrl(context, 'peer', member?.peerUrls),
+    (!isProven || isApiServerFailing) && findUnservedUrl(context, 'client', apiServer?.endpoints),
   ].filter(isPresent);
 }
 
 const isWildcard = (host: string): boolean => host === '0.0.0.0' || host === '::';
 const toHost = ({ hostname }: URL): string => (hostname === 'localhost' ? '127.0.0.1' : stripBrackets(hostname));
 
-const isOwn = ({ addresses }: StartContext, host: string): boolean =>
-  isWildcard(host) || isLoopback(host) || addresses?.includes(host) === true;
+const isOwn = (context: StartContext, host: string): boolean =>
+  isWildcard(host) || isLoopback(host) || context.addresses?.includes(host) === true || hasLocalRoute(context, host);
+
+/** The list of interfaces omits a link without a carrier, such as an idle bridge, but its address can be bound. */
+const hasLocalRoute = ({ host }: StartContext, address: string): boolean =>
+  isIP(address) === 4 &&
+  new RegExp(`-- ${address.replaceAll('.', '\\.')}\\n(?: +/.*\\n)*? +/32 host LOCAL`).test(
+    host.text('/proc/net/fib_trie') ?? '',
+  );
 
 const isForeign = (context: StartContext, url: URL): boolean => isIP(toHost(url)) > 0 && !isOwn(context, toHost(url));
 
@@ -37,17 +45,25 @@ function findForeignAddress(context: StartContext): StartFault | undefined {
   const { host, launch } = context;
   for (const flag of ['listen-peer-urls', 'listen-client-urls', 'listen-client-http-urls', 'listen-metrics-urls']) {
     const [address] = splitUrls(launch.server.settings[flag])
-      .filter((url) => isForeign(context, url))
+      .filter((url) => isForeign(context, url) && isConfirmedByProcess(context, url))
       .map(toHost);
     // Hosts with a floating address let programs bind to one that they lack.
     if (!address || host.text(`/proc/sys/net/ipv${isIP(address)}/ip_nonlocal_bind`)?.trim() === '1') continue;
     return {
       effect: 'exit',
+      answer: 'no',
       text: `${address} (--${flag}) is not an address of this host`,
       remedy: `Give the host that address back, or correct ${locateSettings(context)}`,
     };
   }
   return undefined;
+}
+
+/** If unchanged files name an address on which the working etcd does not listen, etcdoc has misread them. */
+function isConfirmedByProcess(context: StartContext, url: URL): boolean {
+  const pid = areSettingsProven(context) ? context.process?.pid : undefined;
+  const listeners = pid === undefined ? undefined : listListeners(context.host, pid);
+  return listeners?.some(({ address }) => address === toHost(url)) ?? true;
 }
 
 /**
@@ -68,7 +84,7 @@ function findMovedMember(context: StartContext): StartFault | undefined {
     : 'copy the data directory and start the server once with --cluster-reset';
   return {
     effect: isGenerated(launch) ? 'identity' : 'peers',
-    doubt: 'possible',
+    answer: 'unknown',
     text: `the member list has ${toHost(listed[0])}, but this host is now ${own}`,
     remedy: `Give the host its old address back. If you cannot, ${isGenerated(launch) ? alternative : 'run etcdctl member update'}`,
   };
@@ -97,6 +113,7 @@ function findUnservedUrl(context: StartContext, port: Port, used: readonly strin
   if (!isDirect && !(port === 'client' && isApiServerFailing)) return undefined;
   return {
     effect: `${port}s`,
+    answer: 'no',
     text: `--listen-${port}-urls lacks ${url.origin}, which ${port === 'peer' ? 'its peers use' : 'the API server uses'}`,
     remedy: `Put ${url.origin} in --listen-${port}-urls in ${locateSettings(context)}`,
   };

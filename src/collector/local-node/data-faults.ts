@@ -7,25 +7,46 @@ import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
 import { findMountForPath } from '../../system/mount-table.ts';
 import { tryOr } from '../../system/try-or.ts';
 import { quoteShellArg } from '../../util/strings.ts';
-import type { HostFiles } from '../discovery/host-files.ts';
+import { parsePodContainers } from '../discovery/containers.ts';
+import { type HostFiles, openHost } from '../discovery/host-files.ts';
+import { readHostYaml } from '../discovery/yaml-values.ts';
 import { isWalFile } from '../etcd-files/wal-file.ts';
 import { readProcessMounts } from '../host/block-device.ts';
 import { listSegments, openSegment } from '../wal/wal-files.ts';
-import { canJudgePath, isExpandedLater, type StartContext } from './start-context.ts';
+import {
+  areSettingsProven,
+  canJudgePath,
+  hasChangedSince,
+  isExpandedLater,
+  type StartContext,
+} from './start-context.ts';
 
 /** Would etcd find its data, and be able to write to it? */
 export function findDataFaults(context: StartContext): readonly StartFault[] {
   const { launch, process } = context;
   const { 'data-dir': dataDir = '', 'wal-dir': walDir } = launch.server.settings;
-  // The working directory of a pod does not outlast its container. RKE2's config does not show that it is for a pod.
-  const isPod = launch.server.image !== undefined || launch.id === 'rke2';
-  if (isPod && !isAbsolute(dataDir) && !isExpandedLater(dataDir) && process !== undefined)
-    return [{ effect: 'data', text: '--data-dir is not set to a volume', remedy: `Correct it in ${launch.path}` }];
+  if (process !== undefined && !areSettingsProven(context) && lacksVolume(context))
+    return [
+      { effect: 'data', answer: 'no', text: '--data-dir is not on a volume', remedy: `Correct it in ${launch.path}` },
+    ];
   const directories = [dataDir, walDir].filter(isPresent).filter((path) => canJudgePath(context, path));
   return [
     ...directories.map((directory) => checkMount(context, directory)),
     directories.includes(dataDir) && checkFiles(context, dataDir, walDir || `${dataDir}/member/wal`),
   ].filter(isPresent);
+}
+
+/** Nothing but its volumes outlasts the container of a pod. RKE2's config does not show that it is for a pod. */
+function lacksVolume({ host, launch }: StartContext): boolean {
+  const { image, settings, sources } = launch.server;
+  const { 'data-dir': dataDir = '' } = settings;
+  if ((image === undefined && launch.id !== 'rke2') || isExpandedLater(dataDir)) return false;
+  if (!isAbsolute(dataDir)) return true;
+  const inside = { ...sources?.environment, ...sources?.flags }['data-dir'];
+  const manifest = image === undefined || sources?.config ? undefined : readHostYaml(host, launch.path);
+  if (inside === undefined || manifest?.state !== 'value') return false;
+  const { mountPaths = [] } = parsePodContainers(manifest.value).find((container) => container.image === image) ?? {};
+  return mountPaths.length > 0 && !mountPaths.some((path) => `${inside}/member/`.startsWith(`${path}/`));
 }
 
 /** bbolt creates four pages. */
@@ -38,8 +59,12 @@ function checkFiles(context: StartContext, dataDir: string, walDir: string): Sta
   if (size && size < minDatabaseBytes) return toTruncatedFault(database, dataDir);
   // A member that is down and has no data can be a new one.
   if (!process || !canJudgePath(context, walDir) || host.list(walDir).some(isWalFile)) return undefined;
+  // The process has its WAL, and nothing was removed here, so etcdoc has misread which volume that is.
+  const isElsewhere = process.dataDir !== undefined && openHost().list(`${process.dataDir}/member/wal`).some(isWalFile);
+  if (isElsewhere && areSettingsProven(context) && !hasChangedSince(host, walDir, process.startedAt)) return undefined;
   return {
     effect: 'data',
+    answer: 'no',
     text: size === undefined ? `${dataDir} (--data-dir) has no data` : `${walDir} has no WAL`,
     remedy: `Check --data-dir and --wal-dir in ${launch.configFile ?? launch.path}, and look for an unmounted volume`,
   };
@@ -47,6 +72,7 @@ function checkFiles(context: StartContext, dataDir: string, walDir: string): Sta
 
 const toTruncatedFault = (path: string, dataDir: string): StartFault => ({
   effect: 'data',
+  answer: 'no',
   text: `${path} is truncated`,
   remedy: `Save a snapshot if a member still responds. Then run etcdoc inspect ${quoteShellArg(dataDir)}, which shows how to recover`,
 });
@@ -74,20 +100,24 @@ function checkMount({ host, visibility }: StartContext, directory: string): Star
   if (mount === undefined) return undefined;
   const { mountPoint, source, root } = mount;
   const configured = listFstabMounts(host);
-  const missing = configured.find(
-    (point) =>
-      [path, directory].some((one) => `${one}/`.startsWith(`${point}/`)) &&
-      resolveLinks(host, point).length > mountPoint.length,
-  );
+  const missing = configured.find((point) => {
+    const target = resolveLinks(host, point);
+    // A mount below the missing one still has the data.
+    const isCovered =
+      `${mountPoint}/`.startsWith(`${target}/`) || findMountForPath(mounts, target)?.mountPoint === target;
+    return !isCovered && [path, directory].some((one) => `${one}/`.startsWith(`${point}/`));
+  });
   if (missing !== undefined)
     return {
       effect: 'data',
+      answer: 'no',
       text: `${missing} is in /etc/fstab, but is not mounted`,
       remedy: `If etcd's data is on that volume, stop etcd, mount it and start etcd. Otherwise remove it from /etc/fstab`,
     };
   if (mount.isReadOnly)
     return {
       effect: 'exit',
+      answer: 'no',
       text: `${directory} is on a read-only file system`,
       remedy: `Check dmesg for disk errors, then make ${mountPoint} writable`,
     };
@@ -95,7 +125,7 @@ function checkMount({ host, visibility }: StartContext, directory: string): Star
   const isByHand = source.startsWith('/dev/') && root === '/' && !configured.includes(mountPoint) && !host.stat(unit);
   if (!isByHand || !configured.includes('/')) return undefined;
   const text = `${mountPoint} is not in /etc/fstab, so it is possibly not mounted at boot`;
-  return { effect: 'data', doubt: 'caveat', text, remedy: 'Add it to /etc/fstab' };
+  return { effect: 'data', answer: 'note', text, remedy: 'Add it to /etc/fstab' };
 }
 
 const resolveLinks = (host: HostFiles, path: string): string =>

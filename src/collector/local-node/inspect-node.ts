@@ -2,7 +2,7 @@ import { type DistributionId, getDistributionProfile } from '../../model/command
 import { isPresent } from '../../model/core/step.ts';
 import { getStartTime } from '../../model/history/process-start.ts';
 import { hasResponded, isStatusDenied, isUnstarted, seesLeader } from '../../model/sample/access.ts';
-import type { StartFault } from '../../model/sample/local-node.ts';
+import type { StartFault, StartInspection } from '../../model/sample/local-node.ts';
 import type { ClusterSample, LocalNode, MemberSample } from '../../model/sample/sample.ts';
 import {
   type DeferredRequests,
@@ -11,7 +11,7 @@ import {
   runUnlessHung,
 } from '../../system/guarded-fs/deferred-fs.ts';
 import { listLocalAddresses } from '../../system/host-addresses.ts';
-import { shorten } from '../../text/shorten.ts';
+import { shorten, shortenAll } from '../../text/shorten.ts';
 import { findApiServerClient } from '../discovery/api-server-client.ts';
 import { type HostFiles, openHost } from '../discovery/host-files.ts';
 import {
@@ -21,17 +21,20 @@ import {
   type NextStartQuery,
   readNextStart,
 } from '../discovery/next-start.ts';
-import { isInSameNamespace } from '../discovery/processes.ts';
-import { findNewProgram, readImageVersion } from '../discovery/settings-drift.ts';
+import { isInSameNamespace, readProcessPlacement } from '../discovery/processes.ts';
+import { findNewProgram, listOtherManifests, readImageVersion } from '../discovery/settings-drift.ts';
 import { detectVisibility, type Visibility } from '../discovery/visibility.ts';
+import { readProcessStart } from '../host/process-stats.ts';
 import { type LocalConnection, toDataLocation } from '../wal/local-connection.ts';
 import { findWalOwner } from '../wal/wal-files.ts';
+import { findLaunchChanges } from './changed-files.ts';
 import { findTruncatedWal } from './data-faults.ts';
 import { trackFileChanges } from './file-changes.ts';
+import { readSupervisorConfig } from './pending-settings.ts';
 import { probeApiServerClient } from './probe-client.ts';
-import { canJudgePath, type StartContext } from './start-context.ts';
+import { canJudgePath, type RunningEtcd, type StartContext } from './start-context.ts';
 import { findStartFaults, toUnreadableFault } from './start-faults.ts';
-import { inspectSupervisor } from './supervisor.ts';
+import { inspectSupervisor, type ShownUnit, showUnit, startsAtBoot } from './supervisor.ts';
 
 /** The local etcd. `member` is its entry in `sample`, whether it runs or not. */
 export type NodeQuery = NextStartQuery & {
@@ -51,25 +54,39 @@ export function createNodeInspector(connection: LocalConnection, signal: AbortSi
   let knownVisibility: Visibility | undefined;
   let cache: CachedStart | undefined;
 
-  async function inspectStart(place: Place, query: NodeQuery, setup: Setup): Promise<LocalNode> {
+  async function inspectStart(
+    place: Place,
+    query: NodeQuery,
+    setup: Setup,
+    unit: ShownUnit | undefined,
+  ): Promise<Start> {
     const { member, sample } = query;
     const { next, unreadable, client, version } = setup;
     const isRunning = member !== undefined && hasResponded(member);
     const apiServer = client && isRunning ? await probeApiServerClient(connection, client, member, signal) : undefined;
-    if (!next?.configured?.isComplete) return { apiServer, faults: unreadable.map(toUnreadableFault) };
-    const isApiServerFailing = apiServer?.error !== undefined;
-    const context: StartContext = {
-      ...place,
-      ...setup,
-      launch: next.configured,
-      member,
-      hasPeers: sample.clusterId === undefined || sample.members.length > 1,
-      isApiServerFailing,
-      process: isRunning ? describeProcess(member, query.pid, next, version, isApiServerFailing) : undefined,
-    };
-    const faults = await runUnlessHung(() => findStartFaults(context), requests.faults);
-    const inWal = [await findTruncatedWal(context).catch(() => undefined), await findFormerMember(context, sample)];
-    return { apiServer, faults: [...faults, ...inWal.filter(isPresent)] };
+    const process = isRunning && next ? describeProcess(host, member, query.pid, next, version) : undefined;
+    const launch = next?.configured;
+    // The process of k0s's etcd has all the flags that k0s adds.
+    const isComplete =
+      launch !== undefined && (launch.isComplete || (launch.id === 'k0s' && next?.running !== undefined));
+    const { context, faults, ...files } = await runUnlessHung(() => {
+      const changes = findLaunchChanges({ ...place, next, process, unit });
+      const hasPeers = sample.clusterId === undefined || sample.members.length > 1;
+      const known = { ...place, ...setup, member, hasPeers, process, changes, isApiServerFailing: !!apiServer?.error };
+      const context = isComplete ? { ...known, launch } : undefined;
+      return {
+        context,
+        faults: context ? findStartFaults(context) : unreadable.map(toUnreadableFault),
+        launchFile: launch && shorten(readSupervisorConfig(host, launch)?.path ?? launch.unit?.path ?? launch.path),
+        changedFiles: shortenAll([...new Set([...changes.settings, ...changes.supervisor, ...changes.tls])]),
+        strayManifests: launch ? listOtherManifests(host, launch) : [],
+      };
+    }, requests.faults);
+    const inWal = context
+      ? [await findTruncatedWal(context).catch(() => undefined), await findFormerMember(context, sample)]
+      : [];
+    const inspection = { ...files, isComplete, isWorking: process?.isWorking === true };
+    return { apiServer, faults: [...faults, ...inWal.filter(isPresent)], inspection };
   }
 
   // The database changes with every write, so it would always invalidate the cache.
@@ -78,7 +95,7 @@ export function createNodeInspector(connection: LocalConnection, signal: AbortSi
       path.endsWith('/snap/db') ? [] : path,
     );
 
-  return async (query: NodeQuery): Promise<LocalNode> => {
+  return async (query: NodeQuery): Promise<InspectedNode> => {
     const { member, sample } = query;
     knownVisibility ??= await runDeferredReads(() => detectVisibility(connection));
     const place = { host, visibility: knownVisibility };
@@ -87,30 +104,48 @@ export function createNodeInspector(connection: LocalConnection, signal: AbortSi
     // A one-shot command has no later inspection that could use the cache.
     const canCache = isMonitoring() && member?.status !== undefined;
     const setup = cache?.setup ?? (await runUnlessHung(() => readSetup(place, connection, query), requests.setup));
+    const unit = setup.unit && (await showUnit(place, setup.unit));
+    const unitKey = `${unit?.shown.MainPID} ${unit?.shown.NeedDaemonReload}`;
+    if (cache?.unitKey !== unitKey) cache = undefined;
     const [start, supervision] = await Promise.all([
-      cache?.start ?? inspectStart(place, query, setup),
-      setup.unit && inspectSupervisor(place, setup.unit, member !== undefined && hasResponded(member), signal),
+      cache?.start ?? inspectStart(place, query, setup, unit),
+      unit && inspectSupervisor(place, unit, member !== undefined && hasResponded(member), signal),
     ]);
     if (canCache && hasPassed(start, setup))
       cache ??= {
         key,
+        unitKey,
         mono: sample.mono,
         setup,
         start,
         hasChanged: await trackFileChanges(listReadPaths(), sample.at),
       };
-    const faults = [...(supervision?.faults ?? []), ...(start.faults ?? [])].slice(0, maxFaults);
-    const shortened = faults.map((fault) => ({ ...fault, text: shorten(fault.text), remedy: shorten(fault.remedy) }));
-    return { ...start, faults: shortened, supervisor: supervision?.supervisor };
+    const faults = [...(supervision?.faults ?? []), ...start.faults].slice(0, maxFaults);
+    const bootUnit = unit && { name: shorten(`${unit.unit}.service`), startsAtBoot: startsAtBoot(unit.shown) };
+    return {
+      apiServer: start.apiServer,
+      faults: faults.map((fault) => ({ ...fault, text: shorten(fault.text), remedy: shorten(fault.remedy) })),
+      supervisor: supervision?.supervisor,
+      inspection: { ...start.inspection, unit: bootUnit },
+    };
   };
 }
+
+/** The inspection is stored with the member's host, which a daemon relays. */
+export type InspectedNode = LocalNode & { readonly inspection?: StartInspection | undefined };
+
+type Start = Pick<LocalNode, 'apiServer'> & {
+  readonly faults: readonly StartFault[];
+  readonly inspection: StartInspection;
+};
 
 /** An inspection costs as much CPU as several samples, so one that has passed is reused until its inputs change. */
 type CachedStart = {
   readonly key: string;
+  readonly unitKey: string;
   readonly mono: number;
   readonly setup: Setup;
-  readonly start: LocalNode;
+  readonly start: Start;
   readonly hasChanged: () => Promise<boolean>;
 };
 
@@ -121,8 +156,10 @@ const toCacheKey = (host: HostFiles, { member, pid, sample }: NodeQuery): string
     [listLocalAddresses(), host.text('/proc/1/mountinfo')],
   ]);
 
-const hasPassed = ({ faults = [], apiServer }: LocalNode, { client }: Setup): boolean =>
-  faults.every(({ doubt }) => doubt === 'caveat') && (!client || (apiServer !== undefined && !apiServer.error));
+const hasPassed = ({ faults, apiServer, inspection }: Start, { client }: Setup): boolean =>
+  inspection.isWorking &&
+  faults.every(({ answer }) => answer === 'note') &&
+  (!client || (apiServer !== undefined && !apiServer.error));
 
 type Setup = ReturnType<typeof readSetup>;
 type Place = Pick<StartContext, 'host' | 'visibility'>;
@@ -153,7 +190,7 @@ function readSetup(place: Place, connection: LocalConnection, query: NodeQuery) 
     client: apiServer && canProbe ? { endpoints: apiServer.endpoints, tls: { ca, cert, key } } : undefined,
     addresses: addresses.length > 0 ? addresses : undefined,
     version: launch && findNextVersion(host, launch, query),
-    unit: findStartingUnit(launch, distribution),
+    unit: findStartingUnit(launch, distribution) ?? findOwnUnit(host, query.pid),
     unreadable: launch?.isComplete || visibility.kind !== 'host' ? [] : listUnreadableLaunches(host, query),
   };
 }
@@ -164,6 +201,12 @@ function findStartingUnit(launch: Launch | undefined, distribution: Distribution
   return unit === undefined ? undefined : { unit };
 }
 
+/** The unit of a process whose files are gone. One that was started by hand can be in any unit, such as sshd's. */
+function findOwnUnit(host: HostFiles, pid: number | undefined) {
+  const unit = pid === undefined ? undefined : readProcessPlacement(host, pid).unit;
+  return unit?.includes('etcd') ? { unit: unit.replace(/\.service$/, ''), isEtcd: true } : undefined;
+}
+
 /** The tag of the image, or else the running release, unless its executable or image can have changed. */
 function findNextVersion(host: HostFiles, launch: Launch, { member, pid }: NodeQuery): string | undefined {
   if (launch.server.image !== undefined) return readImageVersion(launch);
@@ -171,20 +214,29 @@ function findNextVersion(host: HostFiles, launch: Launch, { member, pid }: NodeQ
   return isReplaced ? undefined : member?.status?.version;
 }
 
+/** The start time of a process is rounded, and etcd reads its files a moment later. */
+const startupMs = 100;
+
 function describeProcess(
+  host: HostFiles,
   member: MemberSample,
   pid: number | undefined,
   { running }: NextStart,
   nextVersion: string | undefined,
-  isApiServerFailing: boolean,
-): StartContext['process'] {
-  const { status, metrics, host } = member;
-  const isServing = (status !== undefined || isStatusDenied(member)) && seesLeader(member) === true;
+): RunningEtcd {
+  const { status, metrics } = member;
+  const { sources, settings = {}, dataDir } = running?.server ?? {};
+  const isSameRelease = nextVersion === (status?.version ?? nextVersion);
+  const differences = member.host?.nextStart?.drift?.differences ?? [];
   return {
     pid,
-    startedAt: (metrics && getStartTime(metrics.set)) ?? 0,
-    flags: (nextVersion === (status?.version ?? nextVersion) && running?.server.sources?.flags) || {},
-    isProven: isServing && !isApiServerFailing && !host?.nextStart?.drift?.differences.length,
+    startedAt: readProcessStart(host, pid) + startupMs || (metrics && getStartTime(metrics.set)) || 0,
+    given: isSameRelease ? { ...sources?.environment, ...sources?.flags } : {},
+    differing: Object.fromEntries(
+      differences.flatMap(({ name }) => (name in settings ? [[name, settings[name] ?? '']] : [])),
+    ),
+    dataDir,
+    isWorking: (status !== undefined || isStatusDenied(member)) && seesLeader(member) === true,
   };
 }
 
@@ -196,6 +248,7 @@ async function findFormerMember({ launch, member }: StartContext, sample: Cluste
     return undefined;
   return {
     effect: 'data',
+    answer: 'no',
     text: `${launch.server.settings['data-dir']} has the data of a removed member`,
     remedy: `Do not start etcd with it. Run etcdoc rescue member ${member.id}, which shows how to join with an empty directory`,
   } satisfies StartFault;

@@ -1,6 +1,7 @@
-import { isAbsolute } from 'node:path';
+import { dirname, isAbsolute } from 'node:path';
 import type { MemberSample } from '../../model/sample/sample.ts';
 import type { ApiServerClient } from '../discovery/distributions/static-pods.ts';
+import type { EtcdSettings } from '../discovery/evaluate-settings.ts';
 import type { HostFiles } from '../discovery/host-files.ts';
 import type { Launch } from '../discovery/next-start.ts';
 import { canSeePath, type Visibility } from '../discovery/visibility.ts';
@@ -21,14 +22,48 @@ export type StartContext = {
   readonly apiServer: ApiServerClient | undefined;
   readonly isApiServerFailing: boolean;
   readonly process: RunningEtcd | undefined;
+  readonly changes: LaunchChanges;
 };
 
-type RunningEtcd = {
+export type RunningEtcd = {
   readonly pid: number | undefined;
   readonly startedAt: number;
-  readonly flags: Readonly<Record<string, string>>;
-  /** It follows a leader, serves its client and runs with the configured settings. */
-  readonly isProven: boolean;
+  /** Its flags and variables, if the next start runs the same release. */
+  readonly given: EtcdSettings;
+  /** Its own values of the settings that differ from the files. */
+  readonly differing: EtcdSettings;
+  /** Its data directory as the process sees it, including the path to its root. */
+  readonly dataDir?: string | undefined;
+  /** It follows a leader and serves its clients. */
+  readonly isWorking: boolean;
+};
+
+/** The files that have changed since they were last read, by who reads them. */
+export type LaunchChanges = {
+  readonly settings: readonly string[];
+  readonly tls: readonly string[];
+  /** The units and configs of the kubelet, RKE2, K3s or k0s. */
+  readonly supervisor: readonly string[];
+  /** Something has changed that is no edit by a user, such as a generated config or the directory of a symlink. */
+  readonly hasNewSettings: boolean;
+  readonly hasNewTls: boolean;
+};
+
+/** A working etcd that started from these very settings outweighs any rule about them. */
+export const areSettingsProven = ({ process, changes }: StartContext): boolean =>
+  process?.isWorking === true && !changes.hasNewSettings;
+
+/** Whether a path was changed, created or removed after `time`. A removal changes the nearest remaining directory. */
+export function hasChangedSince(host: HostFiles, path: string, time: number): boolean {
+  const stat = host.stat(path);
+  if (stat !== undefined || path === dirname(path)) return (stat?.ctimeMs ?? Number.POSITIVE_INFINITY) >= time;
+  return hasChangedSince(host, dirname(path), time);
+}
+
+export const withSettings = (context: StartContext, settings: EtcdSettings): StartContext => {
+  const { launch } = context;
+  const server = { ...launch.server, settings: { ...launch.server.settings, ...settings } };
+  return { ...context, launch: { ...launch, server } };
 };
 
 /** A service can have private versions of these directories, and systemd creates those in /run at each start. */

@@ -1,4 +1,3 @@
-import { dirname } from 'node:path';
 import { findRejectedValues, type RejectedValue } from '../../model/checks/config/rejected-values.ts';
 import {
   findInvalidValues,
@@ -6,62 +5,80 @@ import {
   findWrongTexts,
   findWrongTypes,
 } from '../../model/checks/config/setting-faults.ts';
+import { getStoppedManifest } from '../../model/commands/distribution-profile.ts';
+import { getDistributionProfile } from '../../model/commands/distributions.ts';
 import { isPresent } from '../../model/core/step.ts';
 import type { StartFault } from '../../model/sample/local-node.ts';
 import { toVariableName } from '../../model/sample/next-start.ts';
+import { joinNames } from '../../util/format.ts';
 import { isRecord } from '../../util/json.ts';
-import { listEtcdArgValues, readRancherSettings } from '../discovery/distributions/rancher.ts';
 import { existsOnHost } from '../discovery/host-files.ts';
 import { listSettingUses } from '../discovery/next-start.ts';
+import { readUnit } from '../discovery/systemd/read-unit.ts';
 import { readHostYaml } from '../discovery/yaml-values.ts';
 import { findAddressFaults } from './address-faults.ts';
 import { findDataFaults } from './data-faults.ts';
-import { canJudgePath, isExpandedLater, isGenerated, type StartContext } from './start-context.ts';
-import { findTlsFaults, listTlsFiles } from './tls-faults.ts';
+import { readSupervisorConfig } from './pending-settings.ts';
+import {
+  areSettingsProven,
+  canJudgePath,
+  hasChangedSince,
+  isExpandedLater,
+  isGenerated,
+  type StartContext,
+  withSettings,
+} from './start-context.ts';
+import { findExpiredCertificates, findTlsFaults, listTlsFiles } from './tls-faults.ts';
 
 /**
  * Would etcd start from these files, rejoin and serve the node's client? Returns the reasons against it. Whatever
  * cannot be seen or is not known gives no fault. Call it inside `runDeferredReads`.
  */
-export function findStartFaults(context: StartContext): readonly StartFault[] {
-  const isProven = areFilesProven(context);
-  const generated = [...(isProven ? [] : findTlsFaults(context)), ...findAddressFaults(context)];
+export function findStartFaults(read: StartContext): readonly StartFault[] {
+  const isProven = areSettingsProven(read);
+  // Where unchanged files disagree with the process, etcdoc has misread them.
+  const context = isProven ? withSettings(read, read.process?.differing ?? {}) : read;
   return [
     ...findUnitFaults(context),
     ...(isProven ? [] : findSettingFaults(context)),
-    ...findRancherFaults(context),
-    ...generated.map((fault): StartFault => (isGenerated(context.launch) ? { ...fault, doubt: 'possible' } : fault)),
-    ...findAccessFaults(context),
+    ...findPendingFaults(context),
+    ...findHostFaults(context).map(
+      (fault): StartFault => (isGenerated(context.launch) ? { ...fault, answer: 'unknown' } : fault),
+    ),
+    ...findUserFaults(context),
     ...findDataFaults(context),
   ].filter(({ effect }) => effect !== 'peers' || context.hasPeers);
 }
 
-/** A working etcd that started from these very files outweighs any rule, and no private key has to be read. */
-function areFilesProven({ host, launch, process }: StartContext): boolean {
-  if (!process?.isProven) return false;
-  const { path, configFile, unit, variableSources, server } = launch;
-  const sources = [path, configFile, ...variableSources.map(({ file }) => file)];
-  const isOld = (file: string) => (host.stat(file)?.ctimeMs ?? Number.POSITIVE_INFINITY) < process.startedAt;
-  // Replacing a symlink changes only its directory.
-  const tlsPaths = listTlsFiles(server.settings).flatMap((file) => [file, dirname(file)]);
-  return [...sources, ...(unit?.files ?? []), ...tlsPaths].filter(isPresent).every(isOld);
+/** TLS files that a working etcd has loaded can only expire, so no private key has to be read. */
+function findHostFaults(context: StartContext): readonly StartFault[] {
+  const isTlsProven = areSettingsProven(context) && !context.changes.hasNewTls && !context.isApiServerFailing;
+  return [
+    ...(isTlsProven ? [] : findTlsFaults(context)),
+    ...findExpiredCertificates(context),
+    ...findAddressFaults(context),
+  ];
 }
 
 /** Once etcd is down, systemd's own message names these files. */
 function findUnitFaults(context: StartContext): readonly StartFault[] {
   const { host, launch, process } = context;
-  const { unit, program } = launch;
-  return [unit?.missingFile, program].flatMap((path) => {
+  if (process === undefined) return [];
+  const { manifest, startingUnit } = getDistributionProfile(launch.id);
+  if (manifest !== undefined && launch.path === getStoppedManifest(manifest))
+    return [{ effect: 'exit', answer: 'no', text: `${manifest} does not exist`, remedy: `Move ${launch.path} back` }];
+  const unit = launch.unit ?? (startingUnit === undefined ? undefined : readUnit(host, `${startingUnit}.service`));
+  return [unit?.missingFile, launch.unit ? launch.program : unit?.programs.at(-1)].flatMap((path) => {
     if (path === undefined || !canJudgePath(context, path) || ((host.stat(path)?.mode ?? 0) & 0o111) !== 0) return [];
-    if (!process || ((host.stat(path) ?? host.stat(dirname(path)))?.ctimeMs ?? Date.now()) < process.startedAt)
-      return [];
-    const problem = existsOnHost(host, path) ? 'is not executable' : 'does not exist';
-    return { effect: 'exit', text: `${path} ${problem}`, remedy: `Restore that file, or correct ${unit?.path}` };
+    if (!hasChangedSince(host, path, process.startedAt)) return [];
+    const text = `${path} ${existsOnHost(host, path) ? 'is not executable' : 'does not exist'}`;
+    return { effect: 'exit', answer: 'no', text, remedy: `Restore that file, or correct ${unit?.path}` };
   });
 }
 
 const toFault = (setting: string, file: string, { problem, remedy }: RejectedValue): StartFault => ({
   effect: 'exit',
+  answer: 'no',
   text: `${setting} in ${file} is ${problem}`,
   remedy: `Edit ${setting} in ${file}: ${remedy}`,
 });
@@ -72,17 +89,18 @@ function findSettingFaults({ host, launch, version, process }: StartContext): re
   const { flags = {}, environment = {}, configFile, config } = launch.server.sources ?? {};
   const variables = filterSettings(environment, (_, value) => value !== '');
   const values = filterSettings(configFile ?? { ...variables, ...flags }, (_, value) => !isExpandedLater(value));
+  const newValues = filterSettings(values, (name, value) => process?.given[name] !== value);
   const yaml = config && readHostYaml(host, config.path);
   // A vendor's build can have flags of its own, and a wrapper such as ionice has its own too.
   const isWrapped = launch.program !== undefined && launch.unit?.args[0] !== launch.program;
-  const newFlags = filterSettings(flags, (name) => !isWrapped && process?.flags[name] === undefined);
+  const newFlags = filterSettings(flags, (name) => !isWrapped && process?.given[name] === undefined);
   const conflicts = Object.keys(configFile ? {} : flags).filter((name) => name in variables && name !== 'config-file');
   const rejected = [
     ...findUnknownFlags(newFlags, version),
     ...conflicts.map((name) => ({ name, problem: `also set as ${toVariableName(name)}`, remedy: 'keep only one' })),
     ...(yaml?.state === 'value' && isRecord(yaml.value) ? findWrongTypes(yaml.value, version) : []),
-    ...(yaml === undefined ? findWrongTexts(values, version) : []),
-    ...findInvalidValues(values),
+    ...(yaml === undefined ? findWrongTexts(newValues, version) : []),
+    ...findInvalidValues(values).filter(({ name }) => name in newValues || 'heartbeat-interval' in newValues),
     ...(version ? findRejectedValues({ values, isConfigFile: !!config, nullKeys: config?.nullKeys }, version) : []),
   ];
   if (!config && values['listen-client-urls'] && !{ ...variables, ...flags }['advertise-client-urls'] && !values.proxy)
@@ -97,52 +115,76 @@ function findSettingFaults({ host, launch, version, process }: StartContext): re
 const filterSettings = (settings: Readonly<Record<string, string>>, test: (name: string, value: string) => boolean) =>
   Object.fromEntries(Object.entries(settings).filter(([name, value]) => test(name, value)));
 
-/** RKE2 and K3s guess the type of each `etcd-arg` from its text. How they write a duration depends on the release. */
-function findRancherFaults({ host, launch, version }: StartContext): readonly StartFault[] {
-  if (launch.id !== 'rke2' && launch.id !== 'k3s') return [];
-  const rancher = readRancherSettings(host, launch.id);
-  const outcome = rancher.failure?.outcome;
-  if (outcome?.state === 'unusable') return [toUnreadableFault(outcome.reason)];
-  const args = listEtcdArgValues(rancher);
-  const texts = Object.fromEntries(args.map(({ name, value }) => [name, value]));
-  const typed = args.flatMap(({ name, value }) => {
-    if (/^[+-]?\d+$/.test(value)) return [[name, Number(value)] as const];
-    if (/^\[|^$/.test(value) || (/\d[mun]?[smh]$/.test(value) && !/^(?:heartbeat|election)/.test(name))) return [];
-    return [[name, /^(?:true|false)$/i.test(value) || value] as readonly [string, unknown]];
+/** Lays the settings that a distribution will generate over those of its last start, and applies the rules to both. */
+function findPendingFaults(context: StartContext): readonly StartFault[] {
+  const { host, launch, version, process, changes } = context;
+  const config = process?.isWorking && changes.supervisor.length === 0 ? undefined : readSupervisorConfig(host, launch);
+  if (config?.failure !== undefined) return [toUnreadableFault(config.failure)];
+  const pending =
+    config?.settings.filter(({ name, value }) => !process || launch.server.settings[name] !== value) ?? [];
+  if (config === undefined || pending.length === 0) return [];
+  const values = Object.fromEntries(pending.map(({ name, value }) => [name, value]));
+  const rejected = config.reject(values, version).flatMap((value) => {
+    // A longer heartbeat interval can make the election timeout invalid.
+    const names = [value.name, value.name.replace('election-timeout', 'heartbeat-interval')];
+    const [setting] = names.flatMap((name) => pending.findLast((one) => one.name === name) ?? []);
+    return setting === undefined ? [] : toFault(setting.key.replace(setting.name, value.name), setting.file, value);
   });
-  return [
-    ...findWrongTypes(Object.fromEntries(typed), version),
-    ...findInvalidValues({ ...launch.server.settings, ...texts }),
-  ].flatMap((value) => {
-    const arg = args.find(({ name }) => name.replace('heartbeat-interval', 'election-timeout') === value.name);
-    const file = (args.find(({ name }) => name === value.name) ?? arg)?.file;
-    return file === undefined ? [] : toFault(`etcd-arg ${value.name}`, file, value);
-  });
+  const edited = pending.filter(({ name, value }) => launch.server.settings[name] !== value);
+  if (rejected.length > 0 || edited.length === 0) return rejected;
+  const listFaults = (one: StartContext) => [...findHostFaults(one), ...findDataFaults(one)];
+  const known = listFaults(context).map(({ text }) => text);
+  const files = joinNames([...new Set(edited.map(({ file }) => file))]);
+  const keys = joinNames([...new Set(edited.map(({ key }) => key))], 'or');
+  return listFaults({ ...withSettings(context, values), changes: { ...changes, hasNewSettings: true } })
+    .filter(({ text }) => !known.includes(text))
+    .map((fault) => ({
+      ...fault,
+      text: `with the settings in ${files}, ${fault.text}`,
+      remedy: `Correct ${keys} in ${files}`,
+    }));
 }
 
 /** etcdoc's parser is not the one that counts, so this is not certain. */
 export const toUnreadableFault = (text: string): StartFault => ({
   effect: 'exit',
-  doubt: 'possible',
+  answer: 'unknown',
   text,
   remedy: 'Correct or restore that file',
 });
 
-/** Groups and ACLs show in the group bits, so a file without those is closed to all but its owner. */
-function findAccessFaults({ host, launch, process }: StartContext): readonly StartFault[] {
+function findUserFaults(context: StartContext): readonly StartFault[] {
+  const { host, launch, process } = context;
   const user = launch.program && launch.unit?.user;
   if (!user || process?.pid === undefined) return [];
-  const entry = (host.text('/etc/passwd') ?? '').split('\n').find((line) => line.startsWith(`${user}:`));
+  const accounts = host.text('/etc/passwd');
+  const entry = accounts?.split('\n').find((line) => line.startsWith(`${user}:`));
   const uid = Number(entry?.split(':')[2] ?? user);
+  if (!Number.isNaN(uid)) return findAccessFaults(context, user, uid);
+  // A directory service can have users that /etc/passwd lacks.
+  const sources = /^passwd:([^#\n]*)/m.exec(host.text('/etc/nsswitch.conf') ?? '')?.[1] ?? 'files';
+  const isLocal = accounts !== undefined && /^(?:\s*(?:files|systemd))+\s*$/.test(sources);
+  if (!isLocal || (areSettingsProven(context) && !hasChangedSince(host, '/etc/passwd', process.startedAt))) return [];
+  const text = `the user ${user} of ${launch.unit?.name} does not exist`;
+  return [{ effect: 'exit', answer: 'no', text, remedy: `Create that user, or correct User= in ${launch.unit?.name}` }];
+}
+
+/** Groups and ACLs show in the group bits, so a file without those is closed to all but its owner. */
+function findAccessFaults({ host, launch, process }: StartContext, user: string, uid: number): readonly StartFault[] {
   const { settings } = launch.server;
   const data = ['', '/member', '/member/wal', '/member/snap/db'].map((path) => `${settings['data-dir']}${path}`);
   // A process with another owner shows that the unit's user does not apply, as with a user namespace.
-  const owner = host.stat(`/proc/${process.pid}`)?.uid;
+  const owner = host.stat(`/proc/${process?.pid}`)?.uid;
   const closed = [launch.configFile, ...listTlsFiles(settings), ...data].filter(isPresent).find((path) => {
     const stat = uid > 0 && owner === uid ? host.stat(path) : undefined;
-    return stat !== undefined && stat.uid !== uid && (stat.mode & 0o044) === 0;
+    return (
+      stat !== undefined &&
+      stat.uid !== uid &&
+      (stat.mode & 0o044) === 0 &&
+      hasChangedSince(host, path, process?.startedAt ?? 0)
+    );
   });
   if (closed === undefined) return [];
   const remedy = `Make ${user} the owner of ${data.includes(closed) ? `everything in ${data[0]}` : closed}`;
-  return [{ effect: 'exit', text: `${closed} is not readable by etcd's user ${user}`, remedy }];
+  return [{ effect: 'exit', answer: 'no', text: `${closed} is not readable by etcd's user ${user}`, remedy }];
 }

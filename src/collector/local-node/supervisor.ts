@@ -8,23 +8,40 @@ import type { StartContext } from './start-context.ts';
 
 type Unit = Pick<SupervisorSample, 'unit' | 'isEtcd'>;
 type UnitProperties = Readonly<Partial<Record<string, string>>>;
-type SupervisorReport = { readonly supervisor?: SupervisorSample; readonly faults: readonly StartFault[] };
+type Place = Pick<StartContext, 'host' | 'visibility'>;
 
-const properties = 'LoadState,ActiveState,SubState,Result,NRestarts,UnitFileState,WantedBy,RequiredBy,TriggeredBy';
+/** `shown` is empty if systemd did not respond. */
+export type ShownUnit = Unit & { readonly shown: UnitProperties };
+
+type SupervisorReport = {
+  readonly supervisor?: SupervisorSample;
+  readonly faults: readonly StartFault[];
+};
+
+const properties = [
+  'LoadState,ActiveState,SubState,Result,NRestarts,MainPID,NeedDaemonReload',
+  'UnitFileState,WantedBy,RequiredBy,TriggeredBy',
+].join();
+/** systemd can take seconds on a busy host. */
+const showTimeoutMs = 3000;
 const journalPart = { ms: 86_400_000, maxLines: 1500, timeoutMs: 4000 };
 
-/** Asks systemd about the unit that starts etcd. Its journal is read only if systemd or etcd gives a reason to. */
+/** Asks systemd about the unit that starts etcd. */
+export async function showUnit({ host, visibility }: Place, unit: Unit): Promise<ShownUnit> {
+  const canAsk = host.root === '/' && visibility.kind === 'host';
+  const args = ['show', `--property=${properties}`, '--', `${unit.unit}.service`];
+  const output = (canAsk && (await readProgramOutput('systemctl', args, process.env, showTimeoutMs))) || '';
+  return { ...unit, shown: Object.fromEntries(output.split('\n').map((line) => line.split('=', 2))) };
+}
+
+/** The unit's journal is read only if systemd or etcd gives a reason to. */
 export async function inspectSupervisor(
-  { host, visibility }: Pick<StartContext, 'host' | 'visibility'>,
-  unit: Unit,
+  { host, visibility }: Place,
+  { shown, ...unit }: ShownUnit,
   isEtcdRunning: boolean,
   signal: AbortSignal,
 ): Promise<SupervisorReport> {
-  const canAsk = host.root === '/' && visibility.kind === 'host';
-  const args = ['show', `--property=${properties}`, '--', `${unit.unit}.service`];
-  const output = (canAsk && (await readProgramOutput('systemctl', args))) || '';
-  const shown: UnitProperties = Object.fromEntries(output.split('\n').map((line) => line.split('=', 2)));
-  if (shown.LoadState === 'not-found') return { faults: [] };
+  if (isUnknownToSystemd(shown)) return { faults: [] };
   const isCalm = isEtcdRunning && shown.ActiveState === 'active' && !(Number(shown.NRestarts) > 1);
   const until = Date.now() + 1000;
   if (unit.isEtcd || isCalm || !(await hasJournal(host.root, visibility))) return assessSupervisor(unit, shown, []);
@@ -34,7 +51,7 @@ export async function inspectSupervisor(
   const report = assessSupervisor(unit, shown, part?.lines ?? []);
   if (part !== undefined || !deadline.aborted) return report;
   const text = `the journal of ${unit.unit} was not read in time`;
-  return { ...report, faults: [...report.faults, { effect: 'supervisor', doubt: 'caveat', text, remedy: '' }] };
+  return { ...report, faults: [...report.faults, { effect: 'supervisor', answer: 'note', text, remedy: '' }] };
 }
 
 const fatalLine = /\blevel=fatal\b|"command failed"|Failed to start ContainerManager|\]: (?:F\d{4} |panic: |Error: )/;
@@ -84,21 +101,42 @@ function findFailure(supervisor: SupervisorSample): StartFault | undefined {
   if (state !== 'failing' || isEtcd) return undefined;
   return {
     effect: 'supervisor',
+    answer: 'no',
     text: `${describeSupervisor(supervisor)}${lastError ? `: ${lastError}` : ''}`,
     remedy: `Fix that error (journalctl -u ${unit}). Until then, nothing starts etcd after a reboot`,
   };
 }
 
-/** A cluster manager such as Pacemaker can start a unit that is not enabled. */
-function findBootFault({ unit, state }: SupervisorSample, shown: UnitProperties): StartFault | undefined {
-  const { UnitFileState: setting, WantedBy, RequiredBy, TriggeredBy } = shown;
-  const isDisabled = setting === 'disabled' && !WantedBy && !RequiredBy && !TriggeredBy;
-  if (state !== 'running' || (setting !== 'masked' && !isDisabled)) return undefined;
+/** Something else starts etcd, such as a kubelet from a snap. A unit whose file was deleted stays active. */
+const isUnknownToSystemd = ({ LoadState, ActiveState }: UnitProperties): boolean =>
+  LoadState === 'not-found' && ActiveState !== 'active';
+
+/** In these states, a unit starts at boot if another one depends on it. */
+const dependentStates = new Set(['disabled', 'static', 'indirect', 'generated', 'linked', 'alias']);
+
+/** Lists the states that start at boot, so that any other is in doubt. Undefined if systemd did not respond. */
+export function startsAtBoot(shown: UnitProperties): boolean | undefined {
+  const { LoadState: load, UnitFileState: setting = '', WantedBy, RequiredBy, TriggeredBy } = shown;
+  if (load === undefined) return undefined;
+  const isWanted = dependentStates.has(setting) && Boolean(WantedBy || RequiredBy || TriggeredBy);
+  return load === 'loaded' && (setting === 'enabled' || isWanted);
+}
+
+function findBootFault({ unit }: SupervisorSample, shown: UnitProperties): StartFault | undefined {
+  if (startsAtBoot(shown) !== false) return undefined;
+  const { LoadState: load, UnitFileState: setting } = shown;
+  const name = quoteShellArg(unit);
+  const fault = { effect: 'supervisor', isSilent: true } as const;
+  if (load !== 'loaded' && load !== 'masked') {
+    const text = `systemd cannot load ${unit}.service (${load})`;
+    const remedy = `Correct the error that systemctl status ${name} shows, and run systemctl daemon-reload`;
+    return { ...fault, answer: 'no', text, remedy };
+  }
   return {
-    effect: 'supervisor',
-    doubt: isDisabled ? 'possible' : undefined,
-    isSilent: true,
-    text: `${unit}.service is ${setting}, so systemd does not start it at boot`,
-    remedy: `Run systemctl ${isDisabled ? 'enable' : 'unmask'} ${quoteShellArg(unit)}`,
+    ...fault,
+    // A cluster manager such as Pacemaker can start a unit that is not enabled.
+    answer: setting === 'masked' ? 'no' : 'unknown',
+    text: `${unit}.service is ${setting || 'not enabled'}, so systemd does not start it at boot`,
+    remedy: `Run systemctl ${load === 'masked' ? 'unmask' : 'enable'} ${name}`,
   };
 }

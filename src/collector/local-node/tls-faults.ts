@@ -37,6 +37,7 @@ function inspectSide(context: StartContext, side: Side): StartFault | undefined 
   if (unset.length === 2 && (server.sources?.config || isTrueSetting(settings[`${side}auto-tls`]))) return undefined;
   const toUnsetFault = (effect: StartFault['effect'], flag: string, need: string): StartFault => ({
     effect,
+    answer: 'no',
     text: `--${flag} is not set, but ${need} needs it`,
     remedy: `Set --${flag} in ${configFile}`,
   });
@@ -45,24 +46,40 @@ function inspectSide(context: StartContext, side: Side): StartFault | undefined 
   const [cert, key, ca] = [open(flags.cert), open(flags.key), open(flags.ca)];
   const remedy = `Restore the right file, or correct its path in ${configFile}`;
   const fatal = describePair(cert, key) ?? (ca?.text === undefined ? describeCertificates(ca) : undefined);
-  if (fatal !== undefined) return { effect: 'tls', text: fatal, remedy };
+  if (fatal !== undefined) return { effect: 'tls', answer: 'no', text: fatal, remedy };
   const effect = side ? 'peers' : 'clients';
   // Without a CA file, etcd uses the CAs of the system, which rarely include the cluster's.
   if (!settings[flags.ca] && isTrueSetting(settings[`${side}client-cert-auth`]))
-    return { ...toUnsetFault(effect, flags.ca, `--${side}client-cert-auth`), doubt: 'possible' };
+    return { ...toUnsetFault(effect, flags.ca, `--${side}client-cert-auth`), answer: 'unknown' };
   const text = describeCertificates(ca) ?? (side ? describePeerTrust : describeClientTrust)(context, cert, ca);
   // Either of two files can be the wrong one, and one of them can be the API server's.
-  if (text !== undefined) return { effect, text, remedy: 'Undo the last change to the certificates or their paths' };
-  return side ? undefined : checkValidity(context, cert);
+  if (text === undefined) return undefined;
+  return { effect, answer: 'no', text, remedy: 'Undo the last change to the certificates or their paths' };
 }
 
-/** Other checks alert on this, and cover the peer port. RKE2 and K3s renew an expired certificate at their start. */
+/** Other checks alert on these, and cover the peer port. */
+export function findExpiredCertificates(context: StartContext): readonly StartFault[] {
+  const { launch, apiServer } = context;
+  if (!usesTls(launch.server.settings, '')) return [];
+  return [
+    openPem(context, launch.server.settings['cert-file'], '--cert-file'),
+    openPem(context, apiServer?.cert, "the API server's certificate"),
+  ].flatMap((cert) => checkValidity(context, cert) ?? []);
+}
+
+/** RKE2 and K3s renew an expired certificate at their start. */
 function checkValidity({ launch }: StartContext, cert: OptionalPem): StartFault | undefined {
   const { validFrom = '', validTo = '' } = cert?.certificates[0] ?? {};
   const isExpired = Date.parse(validTo) < Date.now() && !isGenerated(launch);
   if (!isExpired && !(Date.parse(validFrom) > Date.now())) return undefined;
   const text = `${cert?.label} ${isExpired ? 'has expired' : 'is not valid yet'}`;
-  return { effect: 'clients', isSilent: true, text, remedy: 'Check the clock of the host, then renew the certificate' };
+  return {
+    effect: 'clients',
+    answer: 'no',
+    isSilent: true,
+    text,
+    remedy: 'Check the clock of the host, then renew the certificate',
+  };
 }
 
 /** `text` is undefined if the file does not exist. */

@@ -4,7 +4,7 @@ import type { ClientProbe, ClusterSample, LocalNode, MemberSample } from '../../
 import { isDue } from '../../util/time.ts';
 import type { NodeWatcher } from '../host/local-hosts.ts';
 import type { LocalConnection } from '../wal/local-connection.ts';
-import type { createNodeInspector, NodeQuery } from './inspect-node.ts';
+import type { createNodeInspector, InspectedNode, NodeQuery } from './inspect-node.ts';
 
 /** etcd logs each rejected probe of the API server's certificate. */
 const inspectEverySeconds = { healthy: 60, troubled: 6, rejected: 20 };
@@ -16,11 +16,10 @@ const inspectEverySeconds = { healthy: 60, troubled: 6, rejected: 20 };
 export function watchLocalNode(connection: LocalConnection, signal: AbortSignal): NodeWatcher {
   const { distribution, discoveryWarning } = connection;
   let inspect: ReturnType<typeof createNodeInspector> | undefined;
-  // A process that was started by hand has no next start.
-  let hasFiles = discoveryWarning !== undefined || (distribution !== undefined && distribution !== 'process');
+  let hasFiles = discoveryWarning !== undefined || distribution !== undefined;
   let { dataDir } = connection;
   let lastId: string | undefined;
-  let last: { readonly state: string; readonly node: LocalNode; readonly mono: number } | undefined;
+  let last: { readonly state: string; readonly node: InspectedNode; readonly mono: number } | undefined;
   let isInspecting = false;
 
   async function refresh(query: NodeQuery, state: string): Promise<void> {
@@ -35,7 +34,7 @@ export function watchLocalNode(connection: LocalConnection, signal: AbortSignal)
     isInspecting = false;
   }
 
-  function describeNode(query: NodeQuery): LocalNode {
+  function describeNode(query: NodeQuery): InspectedNode {
     const { sample, member } = query;
     const state = `${member?.id} ${member?.host?.etcdStartSeconds} ${member && hasResponded(member)} ${member?.statusError?.kind}`;
     const node = last?.state === state ? last.node : undefined;
@@ -53,17 +52,20 @@ export function watchLocalNode(connection: LocalConnection, signal: AbortSignal)
     hasFiles ||= member?.host?.nextStart?.drift !== undefined;
     const ownClient = findOwnTlsError(sample, connection);
     if (!hasFiles && ownClient === undefined) return sample;
-    const node = hasFiles ? describeNode({ sample, member, ...(member && findProcess(member.id)) }) : {};
+    const { inspection, ...node } = hasFiles
+      ? describeNode({ sample, member, ...(member && findProcess(member.id)) })
+      : {};
     const localNode = { ...node, memberId: member?.id, ownClient };
-    if (member?.host === undefined || !(node.isPending || node.faults?.length)) return { ...sample, localNode };
+    if (member?.host === undefined || !(node.isPending || node.faults?.length || inspection))
+      return { ...sample, localNode };
     // A daemon relays the host of its member, so the gate on other hosts knows the faults too.
-    const host = { ...member.host, startFaults: node.faults, isStartPending: node.isPending };
+    const host = { ...member.host, startFaults: node.faults, isStartPending: node.isPending, inspection };
     return { ...sample, localNode, members: sample.members.map((one) => (one === member ? { ...one, host } : one)) };
   };
 }
 
 const uninspected: LocalNode = {
-  faults: [{ effect: 'exit', doubt: 'caveat', text: 'the files of its next start could not be read', remedy: '' }],
+  faults: [{ effect: 'exit', answer: 'note', text: 'the files of its next start could not be read', remedy: '' }],
 };
 
 const hasTrouble = ({ faults, apiServer, supervisor }: LocalNode): boolean =>

@@ -21,6 +21,8 @@ type StoredLeases = {
   readonly readAt: number;
   /** By etcd key, each with its mod revision. */
   readonly leases: ReadonlyMap<string, { readonly lease: ComponentLease; readonly revision: bigint }>;
+  /** The keys of the leases that only repeat an API server under its address. */
+  readonly addressKeys: ReadonlySet<string>;
   readonly hasUnreadable: boolean;
 };
 
@@ -59,8 +61,12 @@ export function createControlPlane(prefix: string, hasAllMembers: boolean, probe
       return backOffIfDenied(error);
     });
     if (stored?.hasUnreadable) problem = 'leases are encrypted in etcd, or in an unknown format';
-    const leases = [...(stored?.leases.values() ?? [])].map(({ lease }) => lease);
-    last = { ...last, readAt: at, leases, problem: problem && shorten(problem) };
+    const select = (isAddress: boolean) =>
+      [...(stored?.leases ?? [])].flatMap(([key, { lease }]) =>
+        stored?.addressKeys.has(key) === isAddress ? lease : [],
+      );
+    const addressLeases = stored?.addressKeys.size ? select(true) : undefined;
+    last = { ...last, readAt: at, leases: select(false), addressLeases, problem: problem && shorten(problem) };
     // Node roles are irrelevant to an external etcd.
     const memberNodes = hasAllMembers ? members.flatMap(({ node }) => node?.name ?? []) : [];
     const roleNodes =
@@ -121,14 +127,18 @@ async function readComponentLeases(
 
   const leasePrefix = `${prefix}/leases/kube-system`;
   await readKind('apiserver', { ...toPrefixRange(`${leasePrefix}/apiserver-`), limit: maxApiServers });
-  if (leases.size === 0) {
-    // Before Kubernetes 1.27, or with encrypted Leases, fall back to each API server's short-lived address key.
-    const { kvs } = await read({ ...toPrefixRange(`${prefix}/masterleases/`), limit: maxApiServers, want: 'keys' });
-    for (const { key, modRevision } of kvs.slice(0, maxApiServers)) {
-      const host = decodeObjectName(key);
-      addLease(decodeUtf8(key), modRevision, { kind: 'apiserver', host, renewedAt: readAt, seconds: apiServerSeconds });
-    }
+  // Before Kubernetes 1.27, or with encrypted Leases, only each API server's short-lived address key is there.
+  const hasNames = leases.size > 0;
+  const addresses = await read({
+    ...toPrefixRange(`${prefix}/masterleases/`),
+    limit: maxApiServers,
+    want: 'keys',
+  }).catch((error) => (hasNames && isDenied(error) ? { kvs: [] } : Promise.reject(error)));
+  for (const { key, modRevision } of addresses.kvs.slice(0, maxApiServers)) {
+    const host = decodeObjectName(key);
+    addLease(decodeUtf8(key), modRevision, { kind: 'apiserver', host, renewedAt: readAt, seconds: apiServerSeconds });
   }
+  const addressKeys = new Set(hasNames ? addresses.kvs.map(({ key }) => decodeUtf8(key)) : []);
   for (const kind of ['scheduler', 'controller-manager'] as const)
     await readKind(kind, { key: Buffer.from(`${leasePrefix}/kube-${kind}`), limit: 1 });
   // OpenShift's scheduler holds its lease in its own namespace.
@@ -137,7 +147,7 @@ async function readComponentLeases(
       key: Buffer.from(`${prefix}/leases/openshift-kube-scheduler/kube-scheduler`),
       limit: 1,
     });
-  return { readAt, leases, hasUnreadable };
+  return { readAt, leases, addressKeys, hasUnreadable };
 }
 
 function toComponentLease(kind: ComponentKind, state: LeaseState): ComponentLease | undefined {

@@ -25,6 +25,7 @@ import {
   peerPortSchema,
   peerTlsSchema,
   startFlagsSchema,
+  toRecordedFaults,
   writesSchema,
 } from './section-schemas.ts';
 
@@ -221,7 +222,9 @@ export function toRecordedSample(
       ...entry,
       status: entry.status && { ...entry.status, ...stringifyCounters(entry.status) },
       metrics: entry.metrics && toRecordedMetrics(entry.metrics, shapeId),
+      host: entry.host && { ...entry.host, startFaults: toRecordedFaults(entry.host.startFaults) },
     })),
+    localNode: sample.localNode && { ...sample.localNode, faults: toRecordedFaults(sample.localNode.faults) },
     endpoints: sample.endpoints.map(({ cluster, ...entry }) => ({
       ...entry,
       cluster: cluster && { ...cluster, revision: cluster.revision?.toString() },

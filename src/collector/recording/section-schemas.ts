@@ -22,9 +22,9 @@ import {
   type RoleNodes,
 } from '../../model/sample/kubernetes-sample.ts';
 import {
-  faultDoubts,
   faultEffects,
   type StartFault,
+  type StartInspection,
   type SupervisorSample,
   supervisorStates,
 } from '../../model/sample/local-node.ts';
@@ -88,6 +88,7 @@ export const memberNodeSchema = z.object({
   evictedAt: zTime.optional(),
   isUpgrading: z.boolean().optional(),
   bootId: zText.optional(),
+  addresses: zTexts.optional(),
   rebootedAt: zTime.optional(),
   previousRebootAt: zTime.optional(),
   kubeletVersion: zText.optional(),
@@ -146,13 +147,31 @@ const nextStart = z.object({
   unusual: unusualStartSchema.optional(),
 } satisfies FieldSchemas<NextStartSample>);
 
-const startFault = z.object({
-  effect: z.enum(faultEffects),
-  doubt: z.enum(faultDoubts).optional(),
-  isSilent: z.boolean().optional(),
-  text: zText,
-  remedy: zText,
-} satisfies FieldSchemas<StartFault>);
+/** Format 1 stores the answer of a fault as `doubt`, which a certain one lacks. */
+const storedDoubts = { no: undefined, unknown: 'possible', note: 'caveat' } as const;
+const storedAnswers = { certain: 'no', possible: 'unknown', caveat: 'note' } as const;
+
+export const toRecordedFaults = (faults: readonly StartFault[] | undefined) =>
+  faults?.map(({ answer, ...fault }) => ({ ...fault, doubt: storedDoubts[answer] }));
+
+const startFault = z
+  .object({
+    effect: z.enum(faultEffects),
+    doubt: z.enum(['possible', 'caveat']).optional(),
+    isSilent: z.boolean().optional(),
+    text: zText,
+    remedy: zText,
+  })
+  .transform(({ doubt, ...fault }): StartFault => ({ ...fault, answer: storedAnswers[doubt ?? 'certain'] }));
+
+const inspection = z.object({
+  launchFile: zText.optional(),
+  isComplete: z.boolean(),
+  isWorking: z.boolean(),
+  changedFiles: zTexts,
+  strayManifests: zTexts.optional(),
+  unit: z.object({ name: zText, startsAtBoot: z.boolean().optional() }).optional(),
+} satisfies FieldSchemas<StartInspection>);
 
 const startFaults = z.array(startFault).max(100).readonly().optional();
 
@@ -186,6 +205,7 @@ export const hostSchema = z.object({
   startFiles: startFiles.optional(),
   nextStart: nextStart.optional(),
   startFaults,
+  inspection: inspection.optional(),
   isStartPending: z.boolean().optional(),
   etcdProcess: etcdProcess.optional(),
   from: zText.optional(),
@@ -217,6 +237,7 @@ const roleNodes = z.object({
 export const controlPlaneSchema = z.object({
   readAt: zTime,
   leases: z.array(lease).max(100).readonly(),
+  addressLeases: z.array(lease).max(100).readonly().optional(),
   problem: zText.optional(),
   roleNodes: roleNodes.optional(),
 } satisfies FieldSchemas<ControlPlaneSample>);

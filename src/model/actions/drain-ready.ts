@@ -1,4 +1,6 @@
-import { answerLabels, assessDrains } from '../maintenance/can-drain.ts';
+import { formatStep, type Step } from '../core/step.ts';
+import { answerLabels, assessDrains, type DrainAssessment } from '../maintenance/can-drain.ts';
+import { describeWayThrough } from '../maintenance/condition-text.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { type ActionPlan, confirmMember, type NoPlan, type PlanStep, refuseAction } from './plan.ts';
 import { toNamedMember } from './preconditions.ts';
@@ -15,14 +17,15 @@ export function planDrainReady(
 ): ActionPlan | NoPlan {
   const drain = assessDrains(view).find(({ memberId }) => memberId === member.id);
   if (drain === undefined) return { kind: 'unknown', reason: 'all members are unreachable' };
-  const [reason, advice] = [drain.reasons.join('; '), drain.first[0]];
+  const [reason, advice] = [drain.reasons.join('; '), addWayThrough(drain)];
   if (drain.answer === 'unknown' && !drain.isTransient) return { kind: 'unknown', reason, advice };
   const isSafe = drain.answer === 'yes' || drain.answer === 'after';
   if (!isSafe && !drain.isTransient) return refuseAction(`${answerLabels[drain.answer]}, ${reason}`, advice);
   const isLeader = member.id === view.leader.id;
   const named = toNamedMember(member);
   const canMoveLeader = isLeader || isConfirmed;
-  const ready: PlanStep = { kind: 'ready', member: named, seconds, allowsLeader: false, canMoveLeader };
+  const { ignoredReasons } = view;
+  const ready: PlanStep = { kind: 'ready', member: named, seconds, allowsLeader: false, canMoveLeader, ignoredReasons };
   return {
     action: 'drain-ready',
     title: `prepare ${member.label} for shutdown`,
@@ -35,6 +38,11 @@ export function planDrainReady(
     stopsOnFailure: true,
     undo: undoTransfer,
   };
+}
+
+function addWayThrough({ first: [step], ignorable }: DrainAssessment): Step | undefined {
+  if (step === undefined || ignorable.length === 0) return step;
+  return `${formatStep(step)}; or, ${describeWayThrough(ignorable)}`;
 }
 
 /** Every voter reached the old leader, and possibly one does not reach the new leader. */

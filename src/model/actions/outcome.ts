@@ -1,6 +1,7 @@
 import { formatBytes, formatSeconds, plural } from '../../util/format.ts';
 import { sumBy } from '../../util/math.ts';
 import { formatStep, type Step } from '../core/step.ts';
+import type { CheckedCondition } from '../maintenance/drain-conditions.ts';
 import { explainIneligibility, findVoterProblem } from '../maintenance/voter-problems.ts';
 import type { StatusSample } from '../sample/sample.ts';
 import { hasIssue } from '../view/member-state.ts';
@@ -22,6 +23,8 @@ export type StepOutcome = {
   /** One sentence without the final period. */
   readonly text: string;
   readonly seconds?: number | undefined;
+  /** The conditions behind the approval of a drain. */
+  readonly conditions?: readonly CheckedCondition[] | undefined;
   /** Steps that have become necessary, and run next. */
   readonly nextSteps?: readonly PlanStep[] | undefined;
   /** The size of the member's database, for a defragmentation. */

@@ -1,6 +1,6 @@
 import type { Confirmation } from '../core/consent.ts';
 import type { GuardFailure } from '../core/guard.ts';
-import type { ActionId } from '../core/option-values.ts';
+import type { ActionId, IgnorableReason } from '../core/option-values.ts';
 import type { Step } from '../core/step.ts';
 import type { KnownAlarm } from '../sample/alarms.ts';
 import type { ClusterView } from '../view/view.ts';
@@ -91,6 +91,7 @@ export type WaitUntilSafeStep = {
   readonly allowsLeader: boolean;
   /** The user has agreed to a transfer, in case the member is the leader when the gate opens. */
   readonly canMoveLeader: boolean;
+  readonly ignoredReasons?: readonly IgnorableReason[] | undefined;
 };
 
 /** Waits up to `seconds` until a member has restarted and caught up. */

@@ -1,5 +1,6 @@
-import { formatBytes, formatDuration, formatInteger } from '../../util/format.ts';
+import { formatBytes, formatDuration, formatInteger, joinNames } from '../../util/format.ts';
 import { blocked, type GuardResult, notChecked, passed } from '../core/guard.ts';
+import { timings } from '../core/timings.ts';
 import { pickSuccessor } from '../maintenance/successor.ts';
 import { isCaughtUp } from '../maintenance/voter-problems.ts';
 import { formatAlarm, formatAlarmTypes, isAlarmActive } from '../view/alarms.ts';
@@ -182,8 +183,9 @@ const growth: StepDefinition<GrowthStep> = {
 const waitUntilSafe: StepDefinition<WaitUntilSafeStep> = {
   isDisruptive: true,
   name: ({ member }) => `the wait until ${member.label} is safe to take down`,
-  describe: ({ member: { label }, seconds, allowsLeader, canMoveLeader }) => {
-    const limit = `(${formatDuration(seconds)} at most)`;
+  describe: ({ member: { label }, seconds, allowsLeader, canMoveLeader, ignoredReasons }) => {
+    // All steps of the run share the timeout.
+    const limit = `(${formatDuration(seconds)} at most, in total${ignoredReasons ? `; ignoring ${joinNames(ignoredReasons)}` : ''})`;
     if (allowsLeader) return `wait until the others keep quorum without ${label} ${limit}`;
     return `wait until ${label} is safe to take down ${limit}${canMoveLeader ? '; if it is the leader by then, move the leader' : ''}`;
   },
@@ -191,8 +193,12 @@ const waitUntilSafe: StepDefinition<WaitUntilSafeStep> = {
 
 const waitForRestart: StepDefinition<WaitForRestartStep> = {
   name: ({ member }) => `the wait for ${member.label}`,
-  describe: ({ member, seconds }) =>
-    `wait until ${member.label} has restarted and caught up (${formatDuration(seconds)} at most)`,
+  describe: ({ member, seconds, hasExplicitTimeout }) => {
+    const early = hasExplicitTimeout
+      ? ''
+      : `, or ${formatDuration(timings.rebootSeconds)} if it stays up or its node does not follow`;
+    return `wait until ${member.label} has restarted and caught up (${formatDuration(seconds)} at most${early})`;
+  },
 };
 
 const release: StepDefinition<ReleaseStep> = {

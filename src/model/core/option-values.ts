@@ -29,3 +29,17 @@ export type RuleSetId = Exclude<RulesOption, 'etcdoc'>;
 
 /** The default `--window` of `check`. */
 export const defaultCheckSeconds = 5;
+
+/** The values of --ignore: the conditions of the drain gate whose refusal an operator can accept. */
+export const ignorableReasons = [
+  'latency',
+  'api-servers',
+  'node-readiness',
+  'cordons',
+  'storage',
+  'files',
+  'unit',
+  'peer-certificates',
+] as const;
+
+export type IgnorableReason = (typeof ignorableReasons)[number];

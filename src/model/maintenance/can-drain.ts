@@ -1,19 +1,26 @@
 import { memoizeRecent } from '../../util/collections.ts';
-import { formatDuration, joinLabels, joinLabelsWithCommas } from '../../util/format.ts';
+import { formatDuration, joinLabels, joinNames } from '../../util/format.ts';
+import { capitalize } from '../../util/strings.ts';
 import { type Commands, createCommands } from '../commands/commands.ts';
 import type { DistributionId } from '../commands/distributions.ts';
 import type { ConnectionSettings } from '../commands/etcdctl.ts';
+import type { Caveat, Refusal } from '../core/gate-result.ts';
 import { listForms, type Message, withDetails } from '../core/message.ts';
-import type { Step } from '../core/step.ts';
-import type { Access } from '../sample/access.ts';
+import type { IgnorableReason } from '../core/option-values.ts';
+import { isPresent, type Step } from '../core/step.ts';
 import type { Facts } from '../view/facts.ts';
 import { isUnavailable } from '../view/member-state.ts';
 import { selectMembersByName } from '../view/members.ts';
 import { isVoter } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
-import { describeVotersLeft, findDrainBlockers, listRejoinCaveats } from './drain-blockers.ts';
-import { describeUnseenLinks } from './peer-links.ts';
-import type { Refusal } from './refusal.ts';
+import type { DrainContext } from './condition.ts';
+import {
+  type CheckedCondition,
+  checkDrainConditions,
+  createDrainContext,
+  findIgnorableReason,
+} from './drain-conditions.ts';
+import { describeVotersLeft } from './quorum-conditions.ts';
 import { pickSuccessor } from './successor.ts';
 import { isDownAlready } from './voter-problems.ts';
 
@@ -28,8 +35,14 @@ export type DrainAssessment = {
   readonly node?: string | undefined;
   readonly leader: boolean;
   readonly answer: DrainAnswer;
+  readonly conditions: readonly CheckedCondition[];
+  /** Most important first. */
   readonly blockers: readonly Refusal[];
   readonly reasons: readonly string[];
+  /** What an approval has not checked, or has ignored. */
+  readonly caveats: readonly string[];
+  /** The `--ignore` values that would lift all refusals. Empty if some cannot be ignored. */
+  readonly ignorable: readonly IgnorableReason[];
   /** The main reason in a few words. */
   readonly brief: string;
   /** The remaining wait, if other voters only need more uptime. */
@@ -55,8 +68,19 @@ export const listDrains = memoizeRecent((facts: Facts): readonly DrainAssessment
 
 export function assessDrain(facts: Facts, member: MemberView, commands?: Commands): DrainAssessment {
   const { id: memberId, label, role, sample } = member;
-  const blockers = findDrainBlockers(facts, member);
-  const subject = { memberId, label, node: sample.node?.name, leader: role === 'leader', blockers };
+  const context = createDrainContext(facts, member);
+  const conditions = checkDrainConditions(context);
+  const blockers = listBlockers(conditions, label);
+  const subject = {
+    memberId,
+    label,
+    node: sample.node?.name,
+    leader: role === 'leader',
+    conditions,
+    blockers,
+    caveats: blockers.length > 0 ? [] : listCaveats(conditions),
+    ignorable: listIgnorable(conditions),
+  };
   const [main] = blockers;
   if (main !== undefined) {
     const isCountdown = blockers.every(
@@ -75,7 +99,7 @@ export function assessDrain(facts: Facts, member: MemberView, commands?: Command
       isTransient: blockers.every(({ isTransient }) => isTransient),
     };
   }
-  const reasons = explainApproval(facts, member);
+  const reasons = [explainApproval(context)];
   if (!subject.leader)
     return { ...subject, answer: 'yes', reasons, brief: reasons[0] ?? '', first: [], isTransient: true };
   const successor = pickSuccessor(facts);
@@ -85,13 +109,77 @@ export function assessDrain(facts: Facts, member: MemberView, commands?: Command
   return { ...subject, answer: 'after', reasons: [brief, ...reasons], brief, first, isTransient: false };
 }
 
+/** The answer of `listDrains` for one member. */
+export const getDrain = (facts: Facts, member: MemberView): DrainAssessment =>
+  listDrains(facts).find(({ memberId }) => memberId === member.id) ?? assessDrain(facts, member);
+
+/** Only the worst reason against the next start counts, because the others tend to follow from it. */
+function listBlockers(conditions: readonly CheckedCondition[], label: string): readonly Refusal[] {
+  const select = (isStart: boolean) =>
+    conditions.flatMap(({ group, blockers }) => ((group === 'next start') === isStart ? blockers : []));
+  const [risk] = select(true).toSorted((a, b) => rank(a) - rank(b));
+  const blockers = [...select(false), ...(risk ? [risk.isTransient ? risk : describeRestartRisk(risk, label)] : [])];
+  return blockers.sort((a, b) => rank(a) - rank(b));
+}
+
+function describeRestartRisk(risk: Refusal, label: string): Refusal {
+  const failure = risk.id === 'start-clients' ? 'would not serve its clients' : 'could not rejoin';
+  const verdict = risk.answer === 'no' ? failure : 'is not verified as safe to restart';
+  return { ...risk, reason: `it ${verdict}: ${risk.reason}`, brief: `${label} ${verdict}` };
+}
+
+/** The lock and a planned reboot explain the transient problems that come with them, so they are reported first. */
+function rank({ id, answer, isTransient }: Refusal): number {
+  if (id === 'lock') return -1;
+  if (answer === 'no') return isTransient ? 2 : 0;
+  if (answer === 'wait') return { reboot: 1, uptime: 5 }[id] ?? 4;
+  return isTransient ? 6 : 3;
+}
+
+/** A rule's own note always counts. A missing proof counts if it names its subject. */
+const isNotable = ({ id, brief }: Caveat): boolean => id !== 'not-checked' || brief !== undefined;
+
+function listCaveats(conditions: readonly CheckedCondition[]): readonly string[] {
+  const texts = conditions.flatMap(({ id, results, ignored }) => [
+    ...ignored.map(({ brief, reason }) => `ignored (${id}): ${brief ?? reason}`),
+    ...results.flatMap((result) => (result.answer === 'note' && isNotable(result) ? result.reason : [])),
+    ...results.flatMap((result) =>
+      id === 'latency' && result.answer === 'yes' && !result.isRoutine ? result.reason : [],
+    ),
+  ]);
+  return [...new Set(texts)];
+}
+
+function listIgnorable(conditions: readonly CheckedCondition[]): readonly IgnorableReason[] {
+  const lasting = ({ answer, isTransient }: Refusal) => answer !== 'unknown' || !isTransient;
+  const reasons = conditions.flatMap(({ id, blockers }) =>
+    blockers.filter(lasting).map((one) => findIgnorableReason(id, one)),
+  );
+  return reasons.includes(undefined) ? [] : [...new Set(reasons.filter(isPresent))];
+}
+
+/** Adds "Next start not checked." to every form of an approval, so that no screen width drops it. */
+export function addUnchecked(message: Message, drains: readonly DrainAssessment[]): Message {
+  const results = drains.flatMap(({ conditions }) => conditions.flatMap((condition) => condition.results));
+  const subjects = [...new Set(results.flatMap((result) => (result.answer === 'note' && result.brief) || []))];
+  if (subjects.length === 0) return message;
+  const units = subjects.filter((subject) => subject.endsWith('.service'));
+  const ending = `${capitalize(joinNames(subjects), units)} not checked.`;
+  // A form that ends with a command is a step before the approval, and has to be easy to copy.
+  const append = (form: string, sentence: string) => (form.endsWith('.') ? `${form} ${sentence}` : form);
+  const forms = listForms(message);
+  const [text = '', ...shorter] = forms.map((form) => append(form, ending));
+  const shortest = subjects.length > 1 ? [append(forms.at(-1) ?? '', 'Not all checked.')] : [];
+  return { text, shorter: [...shorter, ...shortest] };
+}
+
 /** Puts the answer that names the worst voter first, and keeps the order of the others. */
 export const sortWorstFirst = (drains: readonly DrainAssessment[]): DrainAssessment[] =>
   drains.toSorted((a, b) => (b.blockers[0]?.excess ?? 0) - (a.blockers[0]?.excess ?? 0));
 
 /** The running voters that the gate refuses. */
 export const listHeldVoters = (facts: Facts): readonly MemberView[] =>
-  listRunningVoters(facts).filter((member) => findDrainBlockers(facts, member).length > 0);
+  listRunningVoters(facts).filter((member) => getDrain(facts, member).blockers.length > 0);
 
 const listRunningVoters = ({ members }: Facts) => members.filter((member) => isVoter(member) && !isUnavailable(member));
 
@@ -117,26 +205,11 @@ export function selectDrainsByName(drains: readonly DrainAssessment[], name: str
     : selectMembersByName(drains, name, ({ label, memberId, node }) => ({ label, id: memberId, node }));
 }
 
-function explainApproval(facts: Facts, member: MemberView): string[] {
-  if (member.state.kind === 'never-started') return ['it never started, so nothing depends on it'];
-  if (!isVoter(member)) return ['a learner does not count toward quorum'];
-  const remaining = describeVotersLeft(facts, member);
-  if (isDownAlready(member)) return [`it is already unreachable; ${remaining}`];
-  const others = facts.members.filter((other) => other.id !== member.id && isVoter(other));
-  const listNames = (requested: Access) =>
-    others.flatMap(({ access, label }) => (access === requested ? label : [])).join(', ');
-  const [withoutMetrics, withoutApi] = [listNames('api-only'), listNames('metrics-only')];
-  const withoutNode = others.filter(({ sample }) => sample.nodeProblem !== undefined);
-  const nodeProblem = withoutNode[0]?.sample.nodeProblem;
-  return [
-    remaining,
-    nodeProblem && `a cordon of ${joinLabelsWithCommas(withoutNode)} would not be seen (${nodeProblem})`,
-    facts.controlPlane?.problem && `the API servers are not verified (${facts.controlPlane.problem})`,
-    describeUnseenLinks(facts, member),
-    withoutMetrics && `the disk latency of ${withoutMetrics} is unknown (no metrics)`,
-    withoutApi && `only the metrics of ${withoutApi} are reachable, not the API`,
-    ...listRejoinCaveats(facts, member),
-  ].flatMap((text) => text || []);
+function explainApproval(context: DrainContext): string {
+  const { member } = context;
+  if (member.state.kind === 'never-started') return 'it never started, so nothing depends on it';
+  if (!isVoter(member)) return 'a learner does not count toward quorum';
+  return `${isDownAlready(member) ? 'it is already unreachable; ' : ''}${describeVotersLeft(context)}`;
 }
 
 /** Says how to release the lock of a member that is up and uncordoned. Undefined if there is a worse problem. */
@@ -184,8 +257,9 @@ function buildSummary(view: ClusterView): Message {
   if (blocked === undefined) {
     const followers = safe.filter(({ leader }) => !leader);
     if (followers.length === 0) return buildMessage('Not verified as safe to take a member down');
-    const summary = `Safe to take down: ${joinLabels(followers, 'or')}.`;
-    return { text: summary + formatLeaderHint(safe), shorter: [summary, 'Safe to take down one follower.'] };
+    const names = joinLabels(followers, 'or');
+    const shorter = [`Safe to take down ${names}.`, 'Safe to take down one follower.'];
+    return addUnchecked({ text: `Safe to take down: ${names}.${formatLeaderHint(safe)}`, shorter }, followers);
   }
   // The first samples cannot have seen a write yet, even on a busy cluster.
   if (safe.length === 0 && blocked.answer === 'unknown' && view.historySeconds < Math.max(5, view.intervalSeconds))

@@ -1,5 +1,6 @@
 import { memoizeRecent } from '../../util/collections.ts';
 import { joinLabels } from '../../util/format.ts';
+import { gateResults, type Refusal } from '../core/gate-result.ts';
 import { isPresent } from '../core/step.ts';
 import { lacksAddress } from '../sample/access.ts';
 import { getAlarmName } from '../sample/alarms.ts';
@@ -13,10 +14,9 @@ import type { Alarm, MemberView } from '../view/view.ts';
 import { listForcedMembers } from './forced-cluster.ts';
 import { describeLock, findActiveLock, grantLockPermission, lockPermission } from './lock.ts';
 import { listPartitionedPairs } from './peer-links.ts';
-import { type Refusal, refusals } from './refusal.ts';
 import { findVoterProblem } from './voter-problems.ts';
 
-const { no, unknown, pending } = refusals;
+const { no, unknown, pending } = gateResults;
 
 /** A reason why the cluster is not fit for some maintenance. `gates.ts` says which. */
 export type ProblemId =

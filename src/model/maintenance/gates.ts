@@ -1,6 +1,6 @@
+import type { Refusal } from '../core/gate-result.ts';
 import type { Facts } from '../view/facts.ts';
 import { listClusterProblems, type ProblemId } from './cluster-problems.ts';
-import type { Refusal } from './refusal.ts';
 
 /**
  * Each gate protects one kind of maintenance. `drain-down` is the drain of a voter that is already unreachable,

@@ -1,4 +1,5 @@
 import { joinLabels } from '../../util/format.ts';
+import { metricRegistry } from '../metrics/registry.ts';
 import type { Facts } from '../view/facts.ts';
 import type { MemberView } from '../view/view.ts';
 
@@ -26,6 +27,15 @@ export function describeUnseenLinks({ members }: Facts, leaving: MemberView): st
   const followers = members.filter(({ role }) => role === 'follower');
   if (followers.length < 2 || [leaving, ...followers].every(({ sample }) => sample.metrics)) return undefined;
   return `the ${followers.length === 2 ? `link between ${joinLabels(followers)}` : 'links between the followers'} cannot be seen`;
+}
+
+/** The RTT of the member's fastest link in seconds, if even that is usually above the warning threshold. */
+export function findUsualDistance({ id, latency }: MemberView, { rtt }: Facts): number | undefined {
+  const links = [...(latency?.links ?? [])].map(([peerId, { mean }]) =>
+    Math.min(mean, rtt[id]?.[peerId]?.value ?? mean),
+  );
+  const fastest = Math.min(...links);
+  return links.length > 0 && fastest > (metricRegistry.peerRttP99.levels?.warning ?? 0) ? fastest : undefined;
 }
 
 const arePartitioned = (a: MemberView, b: MemberView, { silentPairs = [] }: Facts): boolean =>

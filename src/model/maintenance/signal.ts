@@ -1,9 +1,16 @@
 import { formatDuration, joinLabels } from '../../util/format.ts';
-import { listForms, type Message } from '../core/message.ts';
+import type { Message } from '../core/message.ts';
 import { isVoter, listOtherAvailableVoters, listUnqueriedVoters } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import type { DrainAnswer } from './can-drain.ts';
-import { answerLabels, type DrainAssessment, describeLeftoverLock, listHeldVoters } from './can-drain.ts';
+import {
+  addUnchecked,
+  answerLabels,
+  type DrainAssessment,
+  describeLeftoverLock,
+  getDrain,
+  listHeldVoters,
+} from './can-drain.ts';
 import { describeUnseenLinks } from './peer-links.ts';
 import { describeWorstVoter } from './voter-problems.ts';
 
@@ -79,21 +86,14 @@ export function confirmGo(view: ClusterView, signal: MaintenanceSignal): Mainten
   const unseen = voters.find(({ sample }) => sample.nodeProblem !== undefined);
   if (unseen) return stop(`The node of ${unseen.label} is unknown, so a cordon would not be seen.`);
   if (!view.isLeaderWorking) return wait('Keep all nodes up until a write is committed.', keepAll);
-  // The drain gate passes with the same caveats.
   const approved = voters.find(({ label }) => label === signal.approved);
-  const links = approved && describeUnseenLinks(view, approved);
-  if (links) {
-    const move = `Move the leader off ${approved.label}`;
-    const text = `${move}, and wait for YES: ${links}.`;
-    const shorter = [text, `Move the leader; ${links}.`, `${move}, and wait for YES.`];
-    return { ...signal, text: `${text} Run: ${formatMoveLeader(view)}`, shorter };
-  }
-  const unmeasured = voters.filter(({ access }) => access === 'api-only');
-  if (unmeasured.length === 0) return signal;
-  const forms = listForms(signal);
-  const sentence = forms.at(-1);
-  const text = `${sentence} The disk latency of ${joinLabels(unmeasured)} is unknown.`;
-  return { ...signal, text, shorter: [`${sentence} Disk latency is unknown.`, ...forms] };
+  if (approved === undefined) return signal;
+  const links = describeUnseenLinks(view, approved);
+  if (links === undefined) return { ...signal, ...addUnchecked(signal, [getDrain(view, approved)]) };
+  const move = `Move the leader off ${approved.label}`;
+  const text = `${move}, and wait for YES: ${links}.`;
+  const shorter = [text, `Move the leader; ${links}.`, `${move}, and wait for YES.`];
+  return { ...signal, text: `${text} Run: ${formatMoveLeader(view)}`, shorter };
 }
 
 /** Returns undefined if the member is safe to stop. Otherwise it names every voter that the drain gate holds. */

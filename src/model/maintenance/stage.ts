@@ -18,8 +18,7 @@ import {
   isRebooting,
 } from '../view/reboots.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
-import { assessDrain, type DrainAssessment } from './can-drain.ts';
-import { findDrainBlockers } from './drain-blockers.ts';
+import { type DrainAssessment, getDrain } from './can-drain.ts';
 import {
   describeNotRestarted,
   describeWork,
@@ -108,7 +107,7 @@ type NodeContext = {
 function describeBeforeReboot({ view, member, steps }: NodeContext): MaintenanceStage {
   const { label } = member;
   const { podsLeft = 0, hasAllPods, lastPods = [], evictedAt, podScan } = member.sample.node ?? {};
-  const drain = assessDrain(view, member);
+  const drain = getDrain(view, member);
   const detail = isOnlyLocalMember(view, member) ? `This monitor runs on ${label} and will stop with it.` : undefined;
   if (steps.isUpgrade)
     return { headline: `${label} is being upgraded.`, goOn: keepOthersUntil(view, member, 'is uncordoned') };
@@ -232,7 +231,7 @@ function describeAfterReboot({ view, member, steps, next }: NodeContext): Mainte
   // The headline is not an instruction, because the line below it can say WAIT for the next node.
   const headline = `${back} and can be uncordoned.`;
   const brief = `${label} can be uncordoned`;
-  const blockers = next === undefined ? [] : findDrainBlockers(view, next);
+  const blockers = next === undefined ? [] : getDrain(view, next).blockers;
   if (view.kubernetes || (blockers.length === 1 && blockers[0]?.id === 'still-cordoned'))
     return { headline, brief, goOn: waitOnNode(view, member, `Uncordon ${label}.`) };
   if (next !== undefined) return { headline, brief, goOn: assessNextNode(view, next) };
@@ -269,7 +268,7 @@ function describeBetweenNodes(view: ClusterView, maintenance: RollingMaintenance
 
 function assessNextNode(view: ClusterView, next: MemberView): MaintenanceSignal {
   if (isUnavailable(next)) return stopUntilBack(view, next);
-  const drain = assessDrain(view, next);
+  const drain = getDrain(view, next);
   return toBlockedSignal(view, drain) ?? { ...adviseNextNode(view, next, drain), approved: next.label };
 }
 

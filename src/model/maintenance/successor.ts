@@ -1,7 +1,7 @@
 import type { Facts } from '../view/facts.ts';
 import { isVoter } from '../view/quorum.ts';
 import type { MemberView } from '../view/view.ts';
-import { listReachableMembers } from './peer-links.ts';
+import { findUsualDistance, listReachableMembers } from './peer-links.ts';
 import { explainIneligibility, findVoterProblem, isCaughtUp, isRecentlyStarted } from './voter-problems.ts';
 
 /** Picks the best follower to become the leader. All actions and advice use this choice. */
@@ -15,8 +15,10 @@ export function pickSuccessor(facts: Facts): MemberView | undefined {
       followersB - followersA ||
       Number(isNodeAtRisk(a)) - Number(isNodeAtRisk(b)) ||
       Number(findVoterProblem(a) !== undefined) - Number(findVoterProblem(b) !== undefined) ||
+      Number(a.slowness !== undefined) - Number(b.slowness !== undefined) ||
       Number(a.reads !== 'served') - Number(b.reads !== 'served') ||
       Number(isRecentlyStarted(a)) - Number(isRecentlyStarted(b)) ||
+      Number(isDistant(a, facts)) - Number(isDistant(b, facts)) ||
       // The member with the least unused space is the last to need a defragmentation.
       measureUnusedBytes(a) - measureUnusedBytes(b),
   )[0]?.member;
@@ -25,7 +27,8 @@ export function pickSuccessor(facts: Facts): MemberView | undefined {
 /** Returns the successor if moving the leader there would help a struggling leader. */
 export function pickHealthySuccessor(facts: Facts): MemberView | undefined {
   const successor = facts.alarms.length === 0 ? pickSuccessor(facts) : undefined;
-  return successor && !isNodeAtRisk(successor) && findVoterProblem(successor) === undefined ? successor : undefined;
+  if (successor === undefined || successor.slowness !== undefined) return undefined;
+  return !isNodeAtRisk(successor) && findVoterProblem(successor) === undefined ? successor : undefined;
 }
 
 /** Counts the voters that would follow a member if it were the leader, including itself. */
@@ -33,6 +36,8 @@ export function countFollowers(member: MemberView, facts: Facts): number {
   const voters = facts.members.filter((other) => isVoter(other) && explainIneligibility(other) === undefined);
   return listReachableMembers(member, voters, facts).length;
 }
+
+const isDistant = (member: MemberView, facts: Facts): boolean => findUsualDistance(member, facts) !== undefined;
 
 const isNodeAtRisk = ({ sample, shortfall }: MemberView): boolean =>
   sample.node?.cordoned === true || shortfall !== undefined;

@@ -8,6 +8,7 @@ import {
   plural,
 } from '../../util/format.ts';
 import { isBreached } from '../core/severity.ts';
+import { isPresent, type Optional } from '../core/step.ts';
 import { timings } from '../core/timings.ts';
 import { findStalledScrapeUrl, lacksAddress, seesLeader } from '../sample/access.ts';
 import { servesPeersOnly } from '../sample/peer-port-sample.ts';
@@ -28,20 +29,22 @@ export type VoterProblem = {
   readonly isTransient: boolean;
   /** The voter still takes part in raft, so actions that stop no member can proceed. */
   readonly isMinor?: boolean | undefined;
+  /** The voter serves reads and stores writes, but slowly. `--ignore latency` accepts that. */
+  readonly isLatency?: boolean | undefined;
 };
 
 /** Returns what a member's state means for maintenance, or undefined if the member is healthy. */
-export function findVoterProblem(member: MemberView): VoterProblem | undefined {
+export function findVoterProblem(member: MemberView, acceptsLatency = false): VoterProblem | undefined {
   const { state, ageSeconds = Number.POSITIVE_INFINITY, sample } = member;
   const isExpectedBack = ageSeconds < timings.rebootSeconds || sample.node?.cordoned === true;
   switch (state.kind) {
     case 'up':
-      return findWeakness(member);
-    case 'degraded':
-      return (
-        state.issues.map((issue) => issueProblems[issue](member)).find((problem) => problem !== undefined) ??
-        findWeakness(member)
-      );
+    case 'degraded': {
+      const issues = state.kind === 'up' ? [] : state.issues.map((issue) => issueProblems[issue](member));
+      return [...issues, ...listWeaknesses(member)]
+        .filter(isPresent)
+        .find(({ isLatency }) => !(isLatency && acceptsLatency));
+    }
     case 'starting':
       return {
         text: state.phase === 'waiting-for-peers' ? 'is waiting for its peers' : 'is starting',
@@ -69,18 +72,22 @@ export function findVoterProblem(member: MemberView): VoterProblem | undefined {
 const lateReadsText = 'does not serve reads in time';
 
 /** The problems that can leave a member's state and disk latency normal. */
-function findWeakness(member: MemberView): VoterProblem | undefined {
-  const { starvation, isFlapping, reads, slowWriteSeconds, leaderLosses, sample } = member;
-  const minor = { isTransient: true, isMinor: true };
-  if (member.isUnheard) return { ...minor, text: 'does not reach the leader' };
-  if (member.packetLoss) return { ...minor, text: `${member.packetLoss.isMeasured ? '' : 'possibly '}loses packets` };
-  if (starvation?.isHarmful) return { ...minor, text: describeStarvation(starvation) };
-  if (isFlapping) return { ...minor, text: 'keeps dropping out' };
-  if (reads === 'slow') return { ...minor, text: lateReadsText };
-  if (slowWriteSeconds) return { ...minor, text: `took ${formatSeconds(slowWriteSeconds)} for a test write` };
-  if (findStalledScrapeUrl(sample) !== undefined) return { ...minor, text: 'does not serve its metrics in time' };
-  return leaderLosses && { ...minor, text: 'keeps losing the leader' };
+function listWeaknesses(member: MemberView): readonly Optional<VoterProblem>[] {
+  const { isUnheard, packetLoss, starvation, isFlapping, reads, slowWriteSeconds, leaderLosses, sample } = member;
+  return [
+    isUnheard && { ...minor, text: 'does not reach the leader' },
+    packetLoss && { ...latency, text: `${packetLoss.isMeasured ? '' : 'possibly '}loses packets` },
+    starvation?.isHarmful && { ...latency, text: describeStarvation(starvation) },
+    isFlapping && { ...minor, text: 'keeps dropping out' },
+    reads === 'slow' && { ...minor, text: lateReadsText },
+    slowWriteSeconds !== undefined && { ...minor, text: `took ${formatSeconds(slowWriteSeconds)} for a test write` },
+    findStalledScrapeUrl(sample) !== undefined && { ...latency, text: 'does not serve its metrics in time' },
+    leaderLosses && { ...minor, text: 'keeps losing the leader' },
+  ];
 }
+
+const minor = { isTransient: true, isMinor: true };
+const latency = { ...minor, isLatency: true };
 
 function describeStarvation({ shortage: { kind }, isMeasured }: Starvation): string {
   if (kind === 'cpu-or-network') return 'responds slowly';
@@ -124,12 +131,10 @@ const issueProblems: Readonly<Record<MemberIssue, (member: MemberView) => VoterP
       : lateReadsText;
     return { text, isTransient: value < timings.diskStallSeconds };
   },
-  slow: ({ slowness }) => ({
-    text: `is SLOW${slowness ? ` (${formatSlowness(slowness)})` : ''}`,
-    excess: slowness?.excess,
-    isTransient: true,
-    isMinor: true,
-  }),
+  slow: ({ slowness }) =>
+    slowness?.isTolerable
+      ? undefined
+      : { ...latency, text: `is SLOW${slowness ? ` (${formatSlowness(slowness)})` : ''}`, excess: slowness?.excess },
   lagging: (member) => {
     const entries = countEntriesBehind(member) ?? member.readings.applyBacklog.value ?? 0;
     return { text: `is lagging (${formatInteger(entries)} entries)`, isTransient: true, isMinor: true };
@@ -150,11 +155,12 @@ export function explainIneligibility(member: MemberView): string | undefined {
 export const describeWriteFailures = (failed: readonly MemberView[]): string =>
   `a test write through ${joinLabels(failed)} failed: ${[...new Set(failed.map(({ writeError }) => writeError))].join('; ')}`;
 
-/** Whether the member does not respond to etcdoc. It can still be voting. */
-export const isDownAlready = (member: MemberView): boolean =>
-  member.access === 'down' &&
-  !servesPeersOnly(member.sample.peerPort) &&
-  ['down', 'hung', 'stopping'].includes(getCurrentState(member).kind);
+/** Whether the member does not respond, and nothing shows that it still votes. A hung one still sends keepalives. */
+export function isDownAlready(member: MemberView): boolean {
+  if (member.access !== 'down' || servesPeersOnly(member.sample.peerPort)) return false;
+  const { kind } = getCurrentState(member);
+  return kind === 'down' ? !member.isHeardByPeers : kind === 'hung' || kind === 'stopping';
+}
 
 /** The greater of the replication lag and the apply backlog, or undefined if unknown. */
 export function countEntriesBehind({ readings }: MemberView): number | undefined {

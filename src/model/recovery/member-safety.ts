@@ -1,10 +1,10 @@
 import { isLoopback, parseUrlHost } from '../../util/address.ts';
 import { joinLabels } from '../../util/format.ts';
 import { capitalize } from '../../util/strings.ts';
+import type { Refusal } from '../core/gate-result.ts';
 import type { ProblemId } from '../maintenance/cluster-problems.ts';
 import { listGateProblems } from '../maintenance/gates.ts';
 import { findLargestGroup } from '../maintenance/peer-links.ts';
-import type { Refusal } from '../maintenance/refusal.ts';
 import { explainIneligibility } from '../maintenance/voter-problems.ts';
 import { getQuorumSize, isUnobservable, lacksAddress } from '../sample/access.ts';
 import { hasConnectedPeer } from '../sample/peer-link-state.ts';

@@ -1,4 +1,4 @@
-import type { StartFault } from './local-node.ts';
+import type { StartFault, StartInspection } from './local-node.ts';
 import type { NextStartSample } from './next-start.ts';
 
 /** Kernel counters of a host. Those that begin with `etcd` cover only the member's process. */
@@ -52,6 +52,7 @@ export type HostSample = HostStats & {
   readonly nextStart?: NextStartSample | undefined;
   /** Why the member's next start would fail. They are unknown while `isStartPending` is set. */
   readonly startFaults?: readonly StartFault[] | undefined;
+  readonly inspection?: StartInspection | undefined;
   readonly isStartPending?: boolean | undefined;
   /** Read only while the member does not respond. */
   readonly etcdProcess?: EtcdProcess | undefined;

@@ -1,4 +1,4 @@
-import { isIpAddress, parseUrlHost } from '../../util/address.ts';
+import { isIpAddress, isLoopback, parseUrlHost } from '../../util/address.ts';
 
 /** The Kubernetes control plane components whose leases are read. */
 export const componentKinds = ['apiserver', 'scheduler', 'controller-manager'] as const;
@@ -47,6 +47,8 @@ export type MemberlessNode = {
 export type ControlPlaneSample = {
   readonly readAt: number;
   readonly leases: readonly ComponentLease[];
+  /** The running API servers by address, if `leases` has their host names. The key of a dead one expires in seconds. */
+  readonly addressLeases?: readonly ComponentLease[] | undefined;
   /** Why the list of leases may be incomplete. */
   readonly problem?: string | undefined;
   /** Undefined unless all nodes have been read. */
@@ -57,6 +59,8 @@ export type ControlPlaneSample = {
 export type MemberNode = {
   readonly name: string;
   readonly cordoned: boolean;
+  /** Its IP addresses, which can differ from those of the member. */
+  readonly addresses?: readonly string[] | undefined;
   /** An upper bound, taken from the node's managed fields. */
   readonly cordonedAt?: number | undefined;
   /** Whether the Ready condition is true and no taint contradicts it. Undefined if the node has neither. */
@@ -106,18 +110,25 @@ export const isNamedAfterNode = ({
   readonly node?: MemberNode | undefined;
 }): boolean => node !== undefined && guessNodeNames(name).includes(node.name);
 
-type NodeHost = { readonly node?: MemberNode | undefined; readonly peerUrls: readonly string[] };
+type NodeHost = {
+  readonly node?: MemberNode | undefined;
+  readonly peerUrls: readonly string[];
+  readonly clientUrls: readonly string[];
+};
+
+/** Whether a lease's host is the member's. A host name can differ from the node's name, so false proves nothing. */
+export function isOnMemberHost(host: string, { node, peerUrls, clientUrls }: NodeHost): boolean {
+  const name = host.toLowerCase();
+  if (!isLoopback(name) && [...peerUrls, ...clientUrls].some((url) => parseUrlHost(url) === name)) return true;
+  if (node === undefined || isIpAddress(name)) return node?.addresses?.includes(name) === true;
+  return name === node.name || name.startsWith(`${node.name}.`) || node.name.startsWith(`${name}.`);
+}
 
 /** The newest lease of an API server on the member's node. It has the node's address or host name. */
 export function findApiServerLease<Lease extends Pick<ComponentLease, 'kind' | 'host' | 'renewedAt'>>(
   leases: readonly Lease[],
-  { node, peerUrls }: NodeHost,
+  member: NodeHost,
 ): Lease | undefined {
-  if (node === undefined) return undefined;
-  const isOnNode = (host: string): boolean =>
-    isIpAddress(host)
-      ? peerUrls.some((url) => parseUrlHost(url) === host)
-      : host === node.name || host.startsWith(`${node.name}.`) || node.name.startsWith(`${host}.`);
-  const own = leases.filter(({ kind, host }) => kind === 'apiserver' && host && isOnNode(host.toLowerCase()));
+  const own = leases.filter(({ kind, host }) => kind === 'apiserver' && host && isOnMemberHost(host, member));
   return own.sort((a, b) => b.renewedAt - a.renewedAt)[0];
 }

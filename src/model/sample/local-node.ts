@@ -1,3 +1,5 @@
+import type { GateResult } from '../core/gate-result.ts';
+
 /**
  * What goes wrong at a start: etcd exits, starts without its data, cannot connect to its peers, does not serve the
  * node's client, is not the member that the cluster lists, or is not started at all. `tls` is an exit over a TLS file,
@@ -5,18 +7,32 @@
  */
 export const faultEffects = ['exit', 'tls', 'data', 'peers', 'clients', 'identity', 'supervisor'] as const;
 
-/** A `possible` fault can be repaired by the distribution at its start. A `caveat` is only something unverified. */
-export const faultDoubts = ['possible', 'caveat'] as const;
-
 /** A reason why etcd would not start from the files of its host, or would not be usable afterward. */
 export type StartFault = {
   readonly effect: (typeof faultEffects)[number];
-  readonly doubt?: (typeof faultDoubts)[number] | undefined;
+  /** The gate's answer: `no` if the fault is certain, `unknown` if it is likely, and `note` if it is only possible. */
+  readonly answer: Exclude<GateResult['answer'], 'yes' | 'wait'>;
   /** It only closes the gate, because it can be deliberate or has an alert of its own. */
   readonly isSilent?: boolean | undefined;
   /** A clause that names the file or the setting. */
   readonly text: string;
   readonly remedy: string;
+};
+
+/** What the inspection of the next start has covered. Paths are those of the host. */
+export type StartInspection = {
+  /** The unit, manifest or config from which etcd starts, if one was found. */
+  readonly launchFile?: string | undefined;
+  /** All settings of the start were read. A wrapper script, for example, can add its own. */
+  readonly isComplete: boolean;
+  /** The running etcd serves its clients and follows a leader. */
+  readonly isWorking: boolean;
+  /** The files of the launch that have changed since the running etcd, or its supervisor, read them. */
+  readonly changedFiles: readonly string[];
+  /** Other files that define etcd's static pod. */
+  readonly strayManifests?: readonly string[] | undefined;
+  /** The unit that starts etcd. `startsAtBoot` is undefined if systemd did not respond. */
+  readonly unit?: { readonly name: string; readonly startsAtBoot?: boolean | undefined } | undefined;
 };
 
 export const supervisorStates = ['running', 'starting', 'stopped', 'failing', 'unknown'] as const;
@@ -46,7 +62,7 @@ export const listFaults = (
   node: { readonly faults?: readonly StartFault[] | undefined } | undefined,
   ...effects: StartFault['effect'][]
 ): readonly StartFault[] =>
-  node?.faults?.filter(({ effect, doubt, isSilent }) => doubt !== 'caveat' && !isSilent && effects.includes(effect)) ??
+  node?.faults?.filter(({ effect, answer, isSilent }) => answer !== 'note' && !isSilent && effects.includes(effect)) ??
   [];
 
 /** Drops the directories of files, so that the text fits a headline. */

@@ -28,7 +28,7 @@ import { deriveControlPlane } from './control-plane.ts';
 import { deriveMemberState, type StateEvidence } from './derive-member-state.ts';
 import { isFailingOnLiveHost } from './failed-boot.ts';
 import { deriveHealth } from './health.ts';
-import { addLeaderLosses, isUnheardByLeader } from './leader-contact.ts';
+import { addLeaderLosses, isHeardByPeers, isUnheardByLeader } from './leader-contact.ts';
 import { deriveLeadership, isLeaderUnstable } from './leadership.ts';
 import { deriveReadState, hadLateRead } from './member-reads.ts';
 import type { MemberState } from './member-state.ts';
@@ -197,6 +197,7 @@ function deriveMemberView(evidence: MemberEvidence, state: MemberState, leader: 
     hadLateRead: hadLateRead(moment, member.id),
     lostPeers: listLostPeers(moment, member),
     isUnheard: isUnheardByLeader(moment, member, leader),
+    isHeardByPeers: isHeardByPeers(moment, member),
     packetLoss: hasResponded(member) ? findPacketLoss(moment, member.id) : undefined,
     hasUnconfirmedTrend: hasUnconfirmedLoss(moment, member.id) || hasUnconfirmedRise(moment, member.id, readings),
     isFlapping: findEpisodeSeries(moment, member.id).length > 0,

@@ -9,7 +9,8 @@ import {
 import { getElectionTime, getReturnTime, isUnheardSince } from '../history/link-evidence.ts';
 import { measureLeaderless } from '../history/member-history.ts';
 import type { Moment } from '../history/moment.ts';
-import { findOlderPage, getPageSpan, rankIncreases } from '../history/page-span.ts';
+import { findOlderPage, getPageSpan, getPageSpanBetween, rankIncreases, sumIncrease } from '../history/page-span.ts';
+import { hasResponded } from '../sample/access.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { isUnavailable } from './member-state.ts';
 import { findLeader } from './members.ts';
@@ -36,6 +37,18 @@ export function isUnheardByLeader(
     return false;
   const before = moment.since(unheardSeconds).member(id)?.status ?? status;
   return status.raftIndex > before.raftIndex || isRespondingToLeader(moment, id, leader.id);
+}
+
+/** Counts only what arrived after the member had stopped responding to etcdoc. */
+export function isHeardByPeers(moment: Moment, member: MemberSample): boolean {
+  const { previous, sample } = moment;
+  const before = hasResponded(member) ? undefined : previous?.member(member.id);
+  if (previous === undefined || before === undefined || hasResponded(before)) return false;
+  return sample.members.some(({ id, metrics }) => {
+    // A relayed page can be from before that.
+    const span = metrics?.relay === undefined ? getPageSpanBetween(previous, moment, id) : undefined;
+    return sumIncrease(span, 'etcd_network_peer_received_bytes_total', { From: member.id }) > 0;
+  });
 }
 
 /** A blocked raft loop sends the leader only the link heartbeats that every peer gets. */

@@ -4,21 +4,25 @@ import { isBreached } from '../core/severity.ts';
 import { timings } from '../core/timings.ts';
 import { computeBucketIncrease } from '../history/increase.ts';
 import { findLastScrapeOfProcess } from '../history/member-history.ts';
+import type { Moment } from '../history/moment.ts';
+import { getProcessAge } from '../history/process-start.ts';
 import { rttAssessmentSeconds } from '../metrics/evaluate-round-trip.ts';
 import { createMetricContext, type MetricContext } from '../metrics/evaluation.ts';
 import { measureQuorumWait, roundTripFamily } from '../metrics/first-round-trip.ts';
-import { usualFactor } from '../metrics/latency/allowance.ts';
+import { establishedSeconds, usualFactor } from '../metrics/latency/allowance.ts';
 import { countAbove } from '../metrics/quantile.ts';
 import { withLevel } from '../metrics/read-metric.ts';
 import { type MetricId, metricRegistry } from '../metrics/registry.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { type MemberReadings, type ReadingOptions, readMemberMetrics } from './readings.ts';
 
-/** The measurement that makes a member too slow to rely on. `excess` is its ratio to the default warning threshold. */
+/** The measurement that makes a member slow. `excess` is its ratio to the default warning threshold. */
 export type Slowness = {
   readonly metric: keyof typeof slownessLabels;
   readonly seconds: number;
   readonly excess: number;
+  /** A quorum can rely on the member nevertheless. See `isTolerable`. */
+  readonly isTolerable: boolean;
 };
 
 const slownessLabels = {
@@ -46,14 +50,58 @@ export function findSlowness(
     peerRttP99: findSlowLink(links, otherVoters),
   };
   const slow = (Object.keys(latencies) as Slowness['metric'][]).flatMap((metric) => {
-    const { level = 'unknown', value: seconds = 0 } = latencies[metric] ?? {};
-    return isBreached(level) ? { metric, seconds, excess: seconds / getWarningSeconds(metric) } : [];
+    const reading = latencies[metric];
+    if (reading === undefined || !isBreached(reading.level)) return [];
+    const { value: seconds = 0 } = reading;
+    const excess = seconds / getWarningSeconds(metric);
+    return { metric, seconds, excess, isTolerable: isTolerable(metric, reading, own.context) };
   });
+  const harmful = slow.filter((slowness) => !slowness.isTolerable);
+  const candidates = harmful.length > 0 ? harmful : slow;
   // A slow fsync makes commits slow too, and the two would take turns on the screen.
-  const hasSlowFsync = slow.some(({ metric }) => metric === 'walFsyncP99');
-  return slow
+  const hasSlowFsync = candidates.some(({ metric }) => metric === 'walFsyncP99');
+  return candidates
     .filter(({ metric }) => !hasSlowFsync || metric !== 'backendCommitP99')
     .sort((a, b) => b.excess - a.excess)[0];
+}
+
+/**
+ * etcd wants an election timeout of five heartbeats, which a slow fsync delays, and of ten RTTs. The p99 of an RTT is
+ * near the upper bound of its bucket, which overstates it. A backend commit delays applies, but no heartbeat.
+ */
+const electionMargins = { walFsyncP99: 5, backendCommitP99: 2, peerRttP99: 8 } as const;
+const defaultElectionMs = 1000;
+
+/** Up to this multiple of its threshold, a disk neither delays a heartbeat nor makes a request slow. */
+const harmlessDiskFactor = 5;
+
+/** etcd records an RTT four times a minute, so this is an hour. */
+const minLastingRecords = 240;
+
+/** A latency endangers a quorum if it leaves little margin to the election timeout, or can be a fault in progress. */
+function isTolerable(metric: Slowness['metric'], reading: Reading, { moment, member }: MetricContext): boolean {
+  const { value = Number.POSITIVE_INFINITY, usual = 0 } = reading;
+  const { members } = moment.sample;
+  const electionMs = Math.min(...members.map(({ flags }) => flags?.electionMs ?? defaultElectionMs));
+  if (value * electionMargins[metric] > electionMs / 1000) return false;
+  const isUsual = value <= usualFactor * usual;
+  if (metric === 'peerRttP99')
+    return (
+      isUsual || listPeerIds(moment, member).every((id) => countRecords(member, id, value / 2) >= minLastingRecords)
+    );
+  const isEstablished = member.metrics !== undefined && getProcessAge(member.metrics, moment.at) >= establishedSeconds;
+  return value <= harmlessDiskFactor * getWarningSeconds(metric) || (isUsual && isEstablished);
+}
+
+const listPeerIds = ({ sample }: Moment, member: MemberSample): readonly string[] =>
+  sample.members.flatMap(({ id }) => (id === member.id ? [] : id));
+
+/** How many RTTs above `seconds` the member has recorded for a peer since its start. */
+function countRecords({ metrics }: MemberSample, peerId: string, seconds: number): number {
+  const page = metrics?.set;
+  const buckets =
+    page && computeBucketIncrease({ from: page, to: page, restarted: true }, roundTripFamily, { To: peerId });
+  return buckets ? countAbove(buckets, seconds) : 0;
 }
 
 /**
@@ -61,16 +109,11 @@ export function findSlowness(
  * round trips on every link, which a fast read or the histograms since the member's start can rule out at once.
  */
 export function canHaveSlowNetwork({ context: { moment, member }, links }: MeasuredMember): boolean {
-  const page = member.metrics?.set;
-  if (page === undefined || moment.historySeconds(rttAssessmentSeconds) > timings.gateWindowSeconds) return false;
-  if ((measureQuorumWait(moment, member.id) ?? Infinity) < getWarningSeconds('peerRttP99') / 2) return false;
-  const sinceStart = { from: page, to: page, restarted: true };
-  const wasSlow = ({ id }: MemberSample): boolean => {
-    const buckets = computeBucketIncrease(sinceStart, roundTripFamily, { To: id });
-    return buckets !== undefined && countAbove(buckets, getWarningSeconds('peerRttP99')) >= minSlowRecords;
-  };
-  const peers = moment.sample.members.filter(({ id }) => id !== member.id);
-  return peers.every(wasSlow) && links.every(({ level }) => level === 'unknown');
+  if (!member.metrics || moment.historySeconds(rttAssessmentSeconds) > timings.gateWindowSeconds) return false;
+  const warning = getWarningSeconds('peerRttP99');
+  if ((measureQuorumWait(moment, member.id) ?? Infinity) < warning / 2) return false;
+  const wasSlow = (id: string): boolean => countRecords(member, id, warning) >= minSlowRecords;
+  return listPeerIds(moment, member).every(wasSlow) && links.every(({ level }) => level === 'unknown');
 }
 
 /** A member that loses its metrics can still be slow, so its last page counts for a few minutes. */
@@ -92,7 +135,8 @@ function findSlowLink(links: readonly Reading[], otherVoters: readonly MeasuredM
   const reading = withLevel({ value }, metricRegistry.peerRttP99.levels);
   // If all links are about as slow, the problem is the network and not this member.
   const isShared = others.length > 0 && value <= usualFactor * Math.min(...others);
-  return isShared && reading.level === 'warning' ? undefined : reading;
+  const { usual } = links.find((link) => link.value === value) ?? {};
+  return isShared && reading.level === 'warning' ? undefined : { ...reading, usual };
 }
 
 /** A slow RTT counts only if two records in a row show it. */

@@ -1,5 +1,5 @@
 import type { CheckId } from '../core/check-id.ts';
-import type { RuleSetId } from '../core/option-values.ts';
+import type { IgnorableReason, RuleSetId } from '../core/option-values.ts';
 import type { Reading } from '../core/reading.ts';
 import type { Level } from '../core/severity.ts';
 import type { LeaderLosses } from '../history/leader-losses.ts';
@@ -96,6 +96,8 @@ export type ClusterView = {
   readonly lockProblem?: LockProblem | undefined;
   /** The cordoned members whose own `drain-ready` is waiting. Only `drain-ready` reads them. */
   readonly waitingIds?: readonly string[] | undefined;
+  /** The conditions of the drain gate whose refusals the user has accepted with `--ignore`. */
+  readonly ignoredReasons?: readonly IgnorableReason[] | undefined;
   /** Set only in the daemon, and only if a backup directory is known. */
   readonly backups?: BackupSample | undefined;
   /** See `AutoDiagnostics`. */
@@ -251,6 +253,8 @@ export type MemberView = {
   readonly lostPeers?: readonly string[] | undefined;
   /** The member runs and follows the leader, but the leader receives nothing from it. */
   readonly isUnheard?: boolean | undefined;
+  /** The member does not respond to etcdoc, but its peers still receive its messages. */
+  readonly isHeardByPeers?: boolean | undefined;
   readonly packetLoss?: PacketLoss | undefined;
   /** Set if the member keeps losing a leader that the others keep. */
   readonly leaderLosses?: LeaderLosses | undefined;

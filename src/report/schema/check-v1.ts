@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { checkIds } from '../../model/core/check-id.ts';
+import { conditionStatuses } from '../../model/core/gate-result.ts';
 import { rulesOptions } from '../../model/core/option-values.ts';
 import { unknownReasons } from '../../model/core/reading.ts';
 import { metricRegistry } from '../../model/metrics/registry.ts';
@@ -219,6 +220,15 @@ const drain = z.strictObject({
   answer: z.enum(['yes', 'after', 'wait', 'no', 'unknown']).describe('whether it is safe to take the member down now'),
   reasons: texts,
   first: texts.describe('what to do first'),
+  conditions: z
+    .array(z.strictObject({ id: z.string(), status: z.enum(conditionStatuses), reasons: texts }))
+    .optional()
+    .describe('only with --can-drain: every condition of the gate'),
+  ignorable: texts.optional().describe('only with --can-drain: the values of --ignore that would lift the refusal'),
+  ignored: z
+    .array(z.strictObject({ id: z.string(), reason: z.string() }))
+    .optional()
+    .describe('only with --can-drain: the refusals that --ignore has lifted'),
 });
 
 const unmeasured = z.strictObject({

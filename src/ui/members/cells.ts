@@ -7,7 +7,7 @@ import {
   isStillDown,
   type NodeMaintenance,
 } from '../../model/history/node-maintenance.ts';
-import { answerLabels, assessDrain } from '../../model/maintenance/can-drain.ts';
+import { answerLabels, getDrain } from '../../model/maintenance/can-drain.ts';
 import type { RollingMaintenance } from '../../model/maintenance/progress.ts';
 import { getReading } from '../../model/metrics/custom-metrics.ts';
 import type { MetricEntry } from '../../model/metrics/registry/entry.ts';
@@ -164,7 +164,7 @@ export function drawNodeStep(view: ClusterView, member: MemberView, maintenance:
 /** Returns the answer of `check --can-drain` in a word or two. */
 export function drawSafeToDrain(view: ClusterView, member: MemberView): Span {
   if (member.access === 'down') return span('-', 'dim');
-  const { answer, secondsLeft } = assessDrain(view, member);
+  const { answer, secondsLeft } = getDrain(view, member);
   if (secondsLeft !== undefined) return span(`${answerLabels[answer]} ${formatDuration(secondsLeft)}`);
   return span(answerLabels[answer]);
 }

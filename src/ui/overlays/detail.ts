@@ -1,6 +1,6 @@
 import { hasNoQuota } from '../../model/core/reading.ts';
 import { isBreached, withSeverityMarker } from '../../model/core/severity.ts';
-import { answerLabels, assessDrain } from '../../model/maintenance/can-drain.ts';
+import { answerLabels, getDrain } from '../../model/maintenance/can-drain.ts';
 import { type HistogramWindow, measureRttSpread, readHistogramWindow } from '../../model/metrics/distributions.ts';
 import { computeQuantile } from '../../model/metrics/quantile.ts';
 import type { Levels } from '../../model/metrics/registry/entry.ts';
@@ -150,9 +150,9 @@ function formatBoundMs(seconds: number): string {
 function listStateFields(member: MemberView, view: ClusterView, display: Display): PageField[] {
   const { status } = member.sample;
   const alarms = view.alarms.filter(({ memberId }) => [member.id, noMemberId].includes(memberId)).map(getAlarmName);
-  const { answer, reasons } = assessDrain(view, member);
+  const { answer, reasons, caveats } = getDrain(view, member);
   return [
-    ['safe to drain', sanitize(`${answerLabels[answer]}, ${reasons.join('; ')}`, display)],
+    ['safe to drain', sanitize(`${answerLabels[answer]}, ${[...reasons, ...caveats].join('; ')}`, display)],
     ['alarms', alarms.join(', ') || (status ? 'none' : 'unknown')],
     ['reported errors', status ? joinValues(status.errors, display) || 'none' : ''],
   ];

@@ -24,6 +24,7 @@ test.each([
   expect(parseNodeState(readFixture(`node-${name}`))).toEqual({
     cordoned,
     ready,
+    addresses: [expect.stringMatching(/^\d+\.\d+\.\d+\.\d+$/)],
     kubeletVersion: cordoned ? expect.stringMatching(/^v1\./) : undefined,
   }),
 );

@@ -1,8 +1,11 @@
-import { expect, test } from 'vitest';
-import { openHost } from '../../../src/collector/discovery/host-files.ts';
+import { writeFileSync } from 'node:fs';
+import { expect, test, vi } from 'vitest';
+import { type HostFiles, openHost } from '../../../src/collector/discovery/host-files.ts';
 import { readNextStart } from '../../../src/collector/discovery/next-start.ts';
+import { findLaunchChanges } from '../../../src/collector/local-node/changed-files.ts';
 import type { StartContext } from '../../../src/collector/local-node/start-context.ts';
 import { findStartFaults } from '../../../src/collector/local-node/start-faults.ts';
+import type { DistributionId } from '../../../src/model/commands/distributions.ts';
 import { makeTempDirectory } from '../../diagnostics/log-files.ts';
 import { createAuthority, issueClientCert, issueServerCert, type Pem } from '../../lab/certificates.ts';
 import { makeMember } from '../../model/samples.ts';
@@ -33,16 +36,20 @@ const stock = {
 
 const toFiles = (name: string, { cert, key }: Pem) => ({ [`pki/${name}.crt`]: cert, [`pki/${name}.key`]: key });
 const rootMount = '1 0 8:1 / / rw - ext4 /dev/sda1 rw\n';
-const running = { pid: undefined, startedAt: 0, flags: {}, isProven: false };
+const running = { pid: undefined, startedAt: 0, given: {}, differing: {}, isWorking: false };
 const listedAt = (url: string) => ({ ...makeMember('a', {}, 0), peerUrls: [url] });
 
 type Change = { flags?: object; files?: Record<string, string>; context?: Partial<StartContext> };
 
-function findFaults({ flags, files, context }: Change): string[] {
+const manifest = '/etc/kubernetes/manifests/etcd.yaml';
+
+function makeHost({ flags, files }: Change) {
   const command = ['etcd', ...Object.entries({ ...stock, ...flags }).map(([name, value]) => `--${name}=${value}`)];
-  const host = openHost(
+  const volumeMounts = ['/pki', '/var/lib/etcd', '/data'].map((path) => ({ name: path, mountPath: path }));
+  const volumes = volumeMounts.map(({ name }) => ({ name, hostPath: { path: name } }));
+  return openHost(
     makeTempDirectory({
-      'etc/kubernetes/manifests/etcd.yaml': JSON.stringify({ spec: { containers: [{ command }] } }),
+      [manifest.slice(1)]: JSON.stringify({ spec: { containers: [{ command, volumeMounts }], volumes } }),
       'var/lib/etcd/member/wal/0000000000000000-0000000000000000.wal': '',
       'proc/1/mountinfo': rootMount,
       'pki/ca.crt': authority.pem,
@@ -52,19 +59,39 @@ function findFaults({ flags, files, context }: Change): string[] {
       ...files,
     }),
   );
-  return findStartFaults({
-    host,
-    visibility: { kind: 'host' },
-    launch: readNextStart(host, { distribution: 'kubeadm' })?.launch ?? expect.fail('the manifest is found'),
+}
+
+function inspect(host: HostFiles, context?: Partial<StartContext>, distribution: DistributionId = 'kubeadm') {
+  const next = readNextStart(host, { distribution });
+  const place = { host, visibility: { kind: 'host' }, process: running, ...context } as const;
+  const changes = findLaunchChanges({ ...place, next, unit: undefined });
+  const faults = findStartFaults({
+    launch: next?.launch ?? expect.fail('the launch is found'),
     version: '3.6.5',
     addresses: ['10.0.0.1'],
     member: listedAt('https://10.0.0.1:2380'),
     hasPeers: true,
     apiServer: { endpoints: ['https://127.0.0.1:2379'], ca: '/pki/ca.crt', cert: '/pki/client.crt' },
     isApiServerFailing: false,
-    process: running,
-    ...context,
-  }).map(({ effect, text }) => `${effect}: ${text}`);
+    changes,
+    ...place,
+  });
+  return { changes, faults: faults.map(({ effect, text }) => `${effect}: ${text}`) };
+}
+
+const findFaults = (change: Change): string[] => inspect(makeHost(change), change.context).faults;
+
+/** A working etcd that started after all files were written. `edit` then changes one of them. */
+function startOn(host: HostFiles) {
+  const startedAt = Date.now() + 1;
+  const edit = (path: string, change: (text: string) => string = (text) => text) => {
+    const text = change(host.text(path) ?? '');
+    return vi.waitFor(() => {
+      writeFileSync(host.path(path), text);
+      expect(host.stat(path)?.ctimeMs).toBeGreaterThan(startedAt + 1);
+    });
+  };
+  return { context: { process: { ...running, isWorking: true, startedAt } }, edit };
 }
 
 test.each<[RegExp, Change]>([
@@ -100,7 +127,7 @@ test.each<[string, Change]>([
   ["a newer release's flag", { flags: { future: 1 }, context: { version: '3.8.0' } }],
   [
     'a flag that the process has',
-    { flags: { vendor: 1 }, context: { process: { ...running, flags: { vendor: '1' } } } },
+    { flags: { vendor: 1 }, context: { process: { ...running, given: { vendor: '1' } } } },
   ],
   ['values that the kubelet expands', { flags: { 'key-file': '/pki/$(NODE).key', 'snapshot-count': '$(N)' } }],
   ['a proxy in front of etcd', { context: { apiServer: { endpoints: ['https://127.0.0.1:23790'] } } }],
@@ -118,15 +145,53 @@ test.each<[string, Change]>([
     'files with which etcd is known to work',
     {
       files: toFiles('peer', foreign),
-      context: { process: { ...running, isProven: true, startedAt: Number.MAX_VALUE } },
+      context: { process: { ...running, isWorking: true, startedAt: Number.MAX_VALUE } },
     },
   ],
 ])('finds no fault in %s', (_, change) => {
   expect(findFaults(change)).toEqual([]);
 });
 
-test('checks a file that changed after a successful start', () => {
-  expect(
-    findFaults({ files: { 'pki/peer.key': '' }, context: { process: { ...running, isProven: true } } }),
-  ).toHaveLength(1);
+test('a working etcd outweighs the rules about its files, until one of them changes', async () => {
+  const host = makeHost({ flags: { 'enable-v2': true }, files: { 'pki/peer.key': '' } });
+  const { context, edit } = startOn(host);
+  expect(inspect(host, context)).toMatchObject({ faults: [], changes: { settings: [], tls: [] } });
+
+  await edit('/pki/peer.key');
+  expect(inspect(host, context)).toMatchObject({
+    faults: [expect.stringMatching(/^tls: .*peer.key .* is empty/)],
+    changes: { settings: [], tls: ['/pki/peer.key'] },
+  });
+
+  await edit(manifest);
+  const { faults, changes } = inspect(host, context);
+  expect([faults[0], changes.settings]).toEqual([expect.stringContaining('--enable-v2'), [manifest]]);
+});
+
+test('a working etcd does not prove that its address is still on the host', () => {
+  const host = makeHost({});
+  expect(inspect(host, { ...startOn(host).context, addresses: ['10.0.0.2'] }).faults.join()).toContain('10.0.0.1');
+});
+
+test.each<[string, RegExp | undefined]>([
+  ['etcd-arg: [snapshot-count=5000]', undefined],
+  ['etcd-arg: [a-flag-of-a-later-release=1]', undefined],
+  ['etcd-arg: [snapshot-count=10k]', /^exit: etcd-arg snapshot-count in \S+config.yaml/],
+  ['etcd-arg: [heartbeat-interval=900]', /^exit: etcd-arg election-timeout in \S+config.yaml/],
+  ['etcd-arg: ["listen-metrics-urls=http://10.0.0.2:2381"]', /^exit: with the settings in \S+config.yaml, 10.0.0.2/],
+  ['node-ip: 10.0.0.2', /^exit: with the settings in \S+config.yaml, 10.0.0.2/],
+])('an edit of the K3s config is named, and refused only if a rule objects: %s', async (line, expected) => {
+  const [config, directory] = ['/etc/rancher/k3s/config.yaml', '/var/lib/rancher/k3s/server/db/etcd'];
+  const generated = { 'data-dir': directory, 'listen-peer-urls': 'http://10.0.0.1:2380', 'election-timeout': 1000 };
+  const host = makeHost({
+    files: {
+      [config.slice(1)]: 'cluster-init: true\n',
+      [`${directory.slice(1)}/member/wal/0000000000000000-0000000000000000.wal`]: '',
+      [`${directory.slice(1)}/config`]: JSON.stringify(generated),
+    },
+  });
+  const { context, edit } = startOn(host);
+  await edit(config, (text) => text + line);
+  const { faults, changes } = inspect(host, { ...context, apiServer: undefined, member: undefined }, 'k3s');
+  expect([changes.supervisor, faults[0]]).toEqual([[config], expected && expect.stringMatching(expected)]);
 });

@@ -15,22 +15,27 @@ test.each<[string, string, Record<string, string>, () => string[], string | unde
   ['a later success', 'k3s', {}, () => [...log(fatal, 9, 4), ...log('msg="k3s is up and running"', 1)], undefined],
   ['an error at a requested stop', 'rke2-server', { ActiveState: 'failed' }, () => log(fatal, 3), undefined],
   ['a normal start', 'rke2-server', { ActiveState: 'activating', NRestarts: '0' }, () => log(fatal, 3), undefined],
-  [
-    'a unit that is not enabled',
-    'k3s',
-    { ...active, UnitFileState: 'disabled' },
-    () => [],
-    'k3s.service is disabled, so systemd does not start it at boot',
-  ],
-  [
-    'a unit that another one starts',
-    'k3s',
-    { ...active, UnitFileState: 'disabled', WantedBy: 'a' },
-    () => [],
-    undefined,
-  ],
 ])('the restart risk of %s', (_, unit, shown, createLines, expected) => {
   expect(assessSupervisor({ unit }, shown, createLines()).faults[0]?.text).toBe(expected);
+});
+
+test.each<[string, Record<string, string>, string | undefined]>([
+  ['enabled', {}, undefined],
+  ['disabled', { WantedBy: 'a.service' }, undefined],
+  ['generated', { WantedBy: 'multi-user.target' }, undefined],
+  ['disabled', {}, 'unknown: k3s.service is disabled, so systemd does not start it at boot'],
+  ['disabled', { ActiveState: 'inactive' }, 'unknown: k3s.service is disabled, so systemd does not start it at boot'],
+  ['enabled-runtime', { WantedBy: 'multi-user.target' }, 'unknown: k3s.service is enabled-runtime'],
+  ['transient', {}, 'unknown: k3s.service is transient'],
+  ['a-future-state', {}, 'unknown: k3s.service is a-future-state'],
+  ['masked', { LoadState: 'masked' }, 'no: k3s.service is masked'],
+  ['enabled', { LoadState: 'bad-setting' }, 'no: systemd cannot load k3s.service (bad-setting)'],
+  ['', { LoadState: 'not-found' }, 'no: systemd cannot load k3s.service (not-found)'],
+])('a unit file that is "%s", with %j', (UnitFileState, more, expected) => {
+  const { faults } = assessSupervisor({ unit: 'k3s' }, { ...active, LoadState: 'loaded', UnitFileState, ...more }, []);
+  expect(faults.map(({ answer, text }) => `${answer}: ${text}`)).toEqual(
+    expected ? [expect.stringContaining(expected)] : [],
+  );
 });
 
 test("quotes a running kubelet's error about etcd, not about the API server", () => {

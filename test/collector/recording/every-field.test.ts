@@ -16,7 +16,7 @@ type EveryField<T> = T extends MetricSet ? T : { [K in keyof T]-?: EveryField<Ex
 
 const startFault = {
   effect: 'tls',
-  doubt: 'possible',
+  answer: 'unknown',
   isSilent: true,
   text: 'a.key is empty',
   remedy: 'Restore it',
@@ -180,6 +180,14 @@ const sample: EveryField<ClusterSample> = {
         upSeconds: 86_400.25,
         startFaults: [startFault],
         isStartPending: true,
+        inspection: {
+          launchFile: '/etc/kubernetes/manifests/etcd.yaml',
+          isComplete: true,
+          isWorking: true,
+          changedFiles: ['/pki/a.key'],
+          strayManifests: ['/etc/kubernetes/manifests/etcd.yaml.bak'],
+          unit: { name: 'kubelet.service', startsAtBoot: true },
+        },
         etcdStartSeconds: 31.07,
         etcdProcess: { pid: 77, state: 'stopped' },
         nextStart: {
@@ -201,6 +209,7 @@ const sample: EveryField<ClusterSample> = {
       node: {
         name: 'cp-1',
         cordoned: true,
+        addresses: ['10.0.0.11'],
         cordonedAt: 1_759_999_900_000,
         ready: true,
         kubeletAt: 1_759_999_995_000,
@@ -233,6 +242,7 @@ const sample: EveryField<ClusterSample> = {
   controlPlane: {
     readAt: 1_759_999_990_000,
     leases: [{ kind: 'scheduler', host: 'cp-1', since: 1_759_000_000_000, renewedAt: 1_759_999_989_000, seconds: 15 }],
+    addressLeases: [{ kind: 'apiserver', host: '10.0.0.11', since: 1, renewedAt: 1_759_999_989_000, seconds: 15 }],
     problem: 'leases are encrypted in etcd',
     roleNodes: {
       role: 'etcd',

@@ -14,7 +14,7 @@ const refused = {
   error: { kind: 'refused', code: 'port-closed', text: 'connection refused' },
 } as const;
 const down = { clusterId: undefined, members: [], endpoints: [refused] };
-const emptyKey = { effect: 'tls', text: '/pki/a.key is empty', remedy: 'Restore it' } as const;
+const emptyKey = { effect: 'tls', answer: 'no', text: '/pki/a.key is empty', remedy: 'Restore it' } as const;
 const exited = (kind: string, fields = {}) => ({
   exits: [{ at: startTimeMs, kind, text: 'its own words', count: 1, hasRestarted: false, ...fields }],
 });

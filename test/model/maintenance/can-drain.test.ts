@@ -185,7 +185,7 @@ describe('whether a member is safe to stop', () => {
       'c reports no uptime and was seen running for 20s (needs 1m00s uptime)',
     );
     expect(getDrainAnswers(simulateWithoutMetrics(60))).toEqual({ a: 'after', b: 'yes', c: 'yes' });
-    expect(formatReasons(simulateWithoutMetrics(60), 'b')).toContain('the disk latency of c is unknown');
+    expect(assessDrains(simulateWithoutMetrics(60))[1]?.caveats.join()).toContain('the disk latency of c is unknown');
   });
   test('no without metrics after a restart between samples that only the connection reveals', () => {
     const makeConnection = (seconds: number) => ({ connectedMono: 1_000_000 + seconds * 1000 });

@@ -40,10 +40,10 @@ describe('three nodes in turn', () => {
     [18, healthyStatus],
     [20, 'MAINTENANCE b is being drained: 14 pods are left. | WAIT Do not reboot b yet. Keep a and c up. | 00'],
     [32, 'MAINTENANCE b is being drained: 2 pods are left. | WAIT Do not reboot b yet. Keep a and c up. | 00'],
-    [40, 'MAINTENANCE b is drained. | GO Reboot b now. | 00'],
+    [40, 'MAINTENANCE b is drained. | GO Reboot b now. API servers and next start not checked. | 00'],
     [114, 'MAINTENANCE b is back after 50s and can be uncordoned. | WAIT Keep a and c up for another 46s. | 00'],
     [158, 'MAINTENANCE 1 of 3 nodes is done. | WAIT Keep a and c up for another 2s. | 00'],
-    [160, 'MAINTENANCE 1 of 3 nodes is done. | GO c is next. | 00'],
+    [160, 'MAINTENANCE 1 of 3 nodes is done. | GO c is next. API servers and next start not checked. | 00'],
     [
       270,
       'MAINTENANCE c is rebooting as planned, down for 40s; b took 50s. | WAIT Keep a and b up until c has been back for 1 minute. | 01',
@@ -212,7 +212,7 @@ test('line 2 does not suggest the member that just returned', () => {
   const summarizeAfter = (seconds: number) =>
     summarizeSafeToStop(makeView(simulateReboots(seconds, { b: { down: 10, back: 20 } }))).text;
   expect(summarizeAfter(66)).toBe('Safe to take down a or c in 14s: b just restarted. For a, move the leader first.');
-  expect(summarizeAfter(80)).toBe('Safe to take down: b or c. For a, move the leader first.');
+  expect(summarizeAfter(80)).toContain('Safe to take down: b or c. For a, move the leader first.');
 });
 
 test('a real Kubernetes recording, at each maintenance step', async () => {
@@ -225,7 +225,7 @@ test('a real Kubernetes recording, at each maintenance step', async () => {
     '19:06:44': 'MAINTENANCE cp-2 is rebooting as planned, down for 40s. | WAIT Keep cp-1 and cp-3 up',
     '19:06:56': 'MAINTENANCE cp-2 is back after 50s and can be uncordoned. | WAIT Keep cp-1 and cp-3 up for another',
     '19:07:40': 'MAINTENANCE 1 of 3 nodes is done. | WAIT Keep cp-1 and cp-3 up for another 12s. | 00',
-    '19:07:54': 'MAINTENANCE 1 of 3 nodes is done. | GO cp-3 is next. | 00',
+    '19:07:54': 'MAINTENANCE 1 of 3 nodes is done. | GO cp-3 is next. Next start not checked. | 00',
     '19:08:20': 'MAINTENANCE cp-1 is rebooting as planned, down for 22s; cp-2 took 50s. | WAIT',
     '19:08:48': 'MAINTENANCE 2 of 3 nodes are done. | WAIT',
   };
@@ -254,7 +254,7 @@ test('drain approval waits until nodes are read, or notes that they are unreadab
   expect(answer(true)).toMatchObject({ answer: 'unknown', isTransient: true });
   expect(answer(false)).toMatchObject({
     answer: 'yes',
-    reasons: expect.arrayContaining(['a cordon of a, c would not be seen (no answer)']),
+    caveats: expect.arrayContaining(['a cordon of a, c would not be seen (no answer)']),
   });
 });
 

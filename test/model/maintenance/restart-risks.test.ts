@@ -115,20 +115,24 @@ test('allows a restart that may fix the problem', () => {
 });
 
 test('an approval lists what was not verified', () => {
-  expect(assessRestart(applyToAll(makeProbeSample('unreachable'))).drain?.reasons.join()).toContain('not verified');
+  expect(assessRestart(applyToAll(makeProbeSample('unreachable'))).drain?.caveats.join()).toContain('not verified');
 });
 
 test.each<[string, string, Partial<HostSample>]>([
-  ['no', 'a.key is empty', { startFaults: [{ effect: 'tls', text: 'a.key is empty', remedy: 'Restore it' }] }],
+  [
+    'no',
+    'a.key is empty',
+    { startFaults: [{ effect: 'tls', answer: 'no', text: 'a.key is empty', remedy: 'Restore it' }] },
+  ],
   [
     'unknown',
     'a.key is gone',
-    { startFaults: [{ effect: 'tls', doubt: 'possible', text: 'a.key is gone', remedy: 'Restore it' }] },
+    { startFaults: [{ effect: 'tls', answer: 'unknown', text: 'a.key is gone', remedy: 'Restore it' }] },
   ],
   [
     'yes',
     'not read in time',
-    { startFaults: [{ effect: 'exit', doubt: 'caveat', text: 'not read in time', remedy: '' }] },
+    { startFaults: [{ effect: 'exit', answer: 'note', text: 'not read in time', remedy: '' }] },
   ],
   ['unknown', 'have not been read yet', { isStartPending: true }],
   [
@@ -138,6 +142,6 @@ test.each<[string, string, Partial<HostSample>]>([
   ],
 ])('the next start gives the answer %s: %s', (answer, reason, host) => {
   const { drain } = assessRestart({ b: { host: { ...host, upSeconds: 1 } } });
-  expect([drain?.answer, drain?.reasons.join()]).toEqual([answer, expect.stringContaining(reason)]);
+  expect([drain?.answer, `${drain?.reasons} ${drain?.caveats}`]).toEqual([answer, expect.stringContaining(reason)]);
   expect(assessRestart({ c: { host: { ...host, upSeconds: 1 } } }).drain?.answer).toBe('yes');
 });

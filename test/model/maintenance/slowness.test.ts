@@ -19,6 +19,9 @@ const slowFsync = (second: number): Page => ({
   etcd_disk_wal_fsync_duration_seconds: { 0.256: 0, 0.512: second, Infinity: 0 },
 });
 const slowCommit = (second: number): Page => ({
+  etcd_disk_backend_commit_duration_seconds: { 0.128: 0, 0.256: second, Infinity: 0 },
+});
+const modestCommit = (second: number): Page => ({
   etcd_disk_backend_commit_duration_seconds: { 0.032: 0, 0.064: second, Infinity: 0 },
 });
 
@@ -40,7 +43,7 @@ test('a refusal gives the measurement of each slow voter, the worst first', () =
     b: { page: makePage(second, slowFsync(second)) },
   });
   expect(askAboutC(watch(0, 20, plan).at(-1))?.reasons).toEqual([
-    '0 healthy voters of 3 would remain, 2 needed: b is SLOW (fsync p99 509 ms), a is SLOW (commit p99 64 ms)',
+    '0 healthy voters of 3 would remain, 2 needed: b is SLOW (fsync p99 509 ms), a is SLOW (commit p99 255 ms)',
   ]);
 });
 
@@ -90,7 +93,7 @@ test('a slow member stays slow when its metrics are lost', () => {
 
 test('equally modest disks do not hold up line 2', () => {
   const plan: Plan = (second) => {
-    const page = makePage(second, slowCommit(second));
+    const page = makePage(second, modestCommit(second));
     return { a: { page }, b: { page }, c: { page, node: { cordoned: second > 0, podsLeft: 0, hasAllPods: true } } };
   };
   const view = watch(0, 20, plan).at(-1) ?? expect.fail();
@@ -105,7 +108,7 @@ test('line 2 gives the figure of a slow voter that five could spare', () => {
     e: {},
   });
   expect(watch(0, 20, plan).map(getDiagnosis).at(-1)?.goOn?.text).toBe(
-    'drain-ready allows c, but d is SLOW (commit p99 64 ms). Check that first.',
+    'drain-ready allows c, but d is SLOW (commit p99 255 ms). Check that first.',
   );
 });
 

@@ -84,7 +84,12 @@ describe('what is usual does not excuse', () => {
 
   test('a member that has always been far slower than its peers', () => {
     const views = watch({ disk, seconds: 200, fault: (name, _, duration) => duration + (name === 'c' ? 0.035 : 0) });
-    expect(listStories(views.slice(2))).toEqual([blamesC]);
+    expect(new Set(views.slice(2).map((view) => getDiagnosis(view).headline))).toEqual(new Set(['c has a slow disk.']));
+    // The cluster has lived with it.
+    expect(assessDrains(last(views))[1]).toMatchObject({
+      answer: 'yes',
+      caveats: expect.arrayContaining([expect.stringContaining('c is slow')]),
+    });
   });
 
   test('a p99 that has always been critical', () => {
@@ -182,8 +187,10 @@ describe('a peer RTT of 100 ms', () => {
 
   test('is calm if all links have always had it', () => expect(judge(true, () => true)).toBe(calm));
   test('is a problem if it is new', () => expect(judge(false, () => true)).toMatch(/^The network .* is slow/));
-  test('is a problem if only one member has it', () =>
-    expect(judge(true, (...ends) => ends.includes('c'))).toBe(
+  test('is calm if one member has always had it', () =>
+    expect(judge(true, (...ends) => ends.includes('c'))).toBe(calm));
+  test('closes the gate if it is new for one member', () =>
+    expect(judge(false, (...ends) => ends.includes('c'))).toBe(
       'The network to and from c is slow. slow: c; refused: a,b',
     ));
 });

@@ -27,7 +27,7 @@ describe('whether a member is safe to stop', () => {
     [
       'any follower, and the leader after a move',
       healthy,
-      'Safe to take down: cp-1 or cp-3. For cp-2, move the leader first.',
+      'Safe to take down: cp-1 or cp-3. For cp-2, move the leader first. Next start not checked.',
     ],
     ['not the only one', healthy.slice(1, 2), 'Not safe to take a member down: etcd has only one voter.'],
     [
@@ -38,7 +38,7 @@ describe('whether a member is safe to stop', () => {
     [
       'one more of five',
       [...healthy, makeMemberView('cp-4', { readings: makeReadings(long) }), makeDownMember('cp-5')],
-      'Safe to take down: cp-1, cp-3 or cp-4. For cp-2, move the leader first.',
+      'Safe to take down: cp-1, cp-3 or cp-4. For cp-2, move the leader first. Next start not checked.',
     ],
     [
       'none that have just started',

@@ -1,6 +1,7 @@
 import { applyProbe, listRemainingMembers, probeWrites, type WriteProbe } from '../../../actions/write-probe.ts';
 import { createMemberClients } from '../../../collector/transport/member-clients.ts';
 import type { SamplingExtension } from '../../../loop/measure.ts';
+import type { IgnorableReason } from '../../../model/core/option-values.ts';
 import { timings } from '../../../model/core/timings.ts';
 import {
   assessDrains,
@@ -20,7 +21,7 @@ import {
   formatLeaderWait,
   formatNoMember,
 } from '../../../report/can-drain-text.ts';
-import { buildCheckReport, formatCheckJson, toDrainJson } from '../../../report/check-json.ts';
+import { buildCheckReport, formatCheckJson, toGateJson } from '../../../report/check-json.ts';
 import { adjustExitCode, type ReportOptions } from '../../../report/report-options.ts';
 import { formatJson, redactUrls } from '../../../text/clean.ts';
 import { errorMessage, UsageError } from '../../../text/errors.ts';
@@ -34,6 +35,7 @@ export type DrainFlags = {
   /** Seconds. */
   readonly wait?: number | undefined;
   readonly writeTest?: boolean | undefined;
+  readonly ignore?: readonly IgnorableReason[] | undefined;
   readonly output: 'text' | 'json';
 };
 
@@ -42,10 +44,10 @@ type RunningProbe = { result?: WriteProbe };
 const repeatProgressMs = 30_000;
 
 /** `check --can-drain NAME`: decides how long to keep sampling, and prints the answer. */
-export function createDrainCheck(name: string, { wait, writeTest, output }: DrainFlags, plan: ConnectionPlan) {
+export function createDrainCheck(name: string, { wait, writeTest, ignore, output }: DrainFlags, plan: ConnectionPlan) {
   const isAll = name === 'all';
   const assess = (view: ClusterView) =>
-    selectDrainsByName(assessDrains(view, plan.distribution, plan.connection), name);
+    selectDrainsByName(assessDrains({ ...view, ignoredReasons: ignore }, plan.distribution, plan.connection), name);
   const startedAt = performance.now();
   const waitEndsAt = startedAt + (wait ?? 0) * 1000;
   let firstAt: number | undefined;
@@ -168,7 +170,7 @@ export function createDrainCheck(name: string, { wait, writeTest, output }: Drai
         );
       printEndOfWait(getDrainExitCode(drains, isAll) === 0);
       const exitCode = adjustExitCode(getDrainExitCode(drains, isAll), options);
-      const report = { ...buildCheckReport(view, options), exitCode, maintenance: drains.map(toDrainJson) };
+      const report = { ...buildCheckReport(view, options), exitCode, maintenance: drains.map(toGateJson) };
       await print(
         redactUrls(
           output === 'json' ? formatJson(report, 2) : formatDrainAnswers(shortenNamesInResult(drains, view), isAll),

@@ -149,6 +149,8 @@ async function createContext(flags: CheckFlags): Promise<CheckSetup> {
   const drainFlag = flags.writeTest === true ? '--write-test' : flags.wait !== undefined && '--wait';
   if (drainFlag && (flags.canDrain === undefined || flags.replay !== undefined))
     throw new UsageError(drainFlag, 'it needs --can-drain on a live cluster', 'remove it');
+  if (flags.ignore !== undefined && flags.canDrain === undefined)
+    throw new UsageError('--ignore', 'it needs --can-drain', 'remove it');
   if (flags.backups !== undefined && (flags.upgradeTo === undefined || flags.replay !== undefined))
     throw new UsageError('--backups', 'it needs --upgrade-to on a live cluster', 'remove it');
   const isMaintenance = flags.canDrain !== undefined || flags.upgradeTo !== undefined;

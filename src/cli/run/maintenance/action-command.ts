@@ -16,6 +16,7 @@ import {
   type ActionStatus,
   formatActionJson,
   formatActionResult,
+  formatGateLines,
   formatMemberHealth,
   formatNoPlan,
   formatPlan,
@@ -62,6 +63,8 @@ export function runActionCommand(flags: ActionFlags, command: ActionCommand): Pr
   const run = async (cancelled: AbortSignal, getSignalCode: () => number | undefined) => {
     const members: CollectedStates | undefined = command.reportsMembers ? {} : undefined;
     const { status, planned, result } = await planAndRun({ flags, command, output, members, cancelled });
+    for (const line of result ? formatGateLines(output.shorten(result), output.getTimestamp()) : [])
+      await output.writeText(line);
     if (result?.state)
       await output.writeText(formatRunLine('after', output.shorten(result.state), output.getTimestamp()));
     const note = result && command.getNote?.(result);

@@ -5,7 +5,7 @@ import { planDrainReady, planRelease, planWaitForRestart } from '../../../model/
 import { reportNoResponse } from '../../../model/actions/preconditions.ts';
 import { planRescue } from '../../../model/actions/rescue.ts';
 import { planCompaction, planMoveLeader, planSnapshot } from '../../../model/actions/single-step.ts';
-import type { ActionId } from '../../../model/core/option-values.ts';
+import type { ActionId, IgnorableReason } from '../../../model/core/option-values.ts';
 import type { KnownAlarm } from '../../../model/sample/alarms.ts';
 import { selectMembersByName } from '../../../model/view/members.ts';
 import type { ClusterView, MemberView } from '../../../model/view/view.ts';
@@ -25,6 +25,7 @@ export const runMoveLeader = (to: string | undefined, flags: ActionFlags): Promi
 export type DrainReadyFlags = ActionFlags & {
   readonly wait?: boolean | undefined;
   readonly release?: boolean | undefined;
+  readonly ignore?: readonly IgnorableReason[] | undefined;
   readonly timeout: number;
   /** Milliseconds since the epoch. */
   readonly since?: number | undefined;
@@ -40,7 +41,7 @@ export function runDrainReady(name: string, flags: DrainReadyFlags, command: Com
     if (flags.release === true) return planRelease(member);
     if (wait)
       return planWaitForRestart(view, member, timeout, since, command.getOptionValueSource('timeout') !== 'default');
-    return planDrainReady(view, member, timeout, flags.yes === true);
+    return planDrainReady({ ...view, ignoredReasons: flags.ignore }, member, timeout, flags.yes === true);
   });
 }
 

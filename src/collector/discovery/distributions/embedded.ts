@@ -74,17 +74,22 @@ function probeEmbedded(
 export const k0s: DistributionProbe = { id: 'k0s', probe: probeK0s };
 
 export function findK0sForcedStart(host: HostFiles): ForcedStart | undefined {
-  const { config, read } = readK0sConfig(host);
-  if (read.state !== 'value') return undefined;
-  const extraArgs = toFlagValues(getNested(read.value, 'spec', 'storage', 'etcd', 'extraArgs'));
+  const { config, extraArgs } = readK0sConfig(host);
   if (!isTrueSetting(extraArgs['force-new-cluster'])) return undefined;
   return { kind: 'config-key', file: config, option: 'extraArgs' };
 }
 
-function readK0sConfig(host: HostFiles) {
+export function readK0sConfig(host: HostFiles) {
   const unitFlags = readFlags(readUnit(host, 'k0scontroller.service')?.args ?? []);
   const config = unitFlags.config ?? '/etc/k0s/k0s.yaml';
-  return { unitFlags, config, read: readHostYaml(host, config) };
+  const read = readHostYaml(host, config);
+  const document = read.state === 'value' ? read.value : undefined;
+  return {
+    unitFlags,
+    config,
+    read,
+    extraArgs: toFlagValues(getNested(document, 'spec', 'storage', 'etcd', 'extraArgs')),
+  };
 }
 
 function probeK0s(host: HostFiles): ProbedLocation[] {

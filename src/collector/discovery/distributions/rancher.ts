@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import { distributionProfiles } from '../../../model/commands/distributions.ts';
 import { type ForcedStart, isTrueSetting } from '../../../model/sample/next-start.ts';
 import {
@@ -12,6 +13,7 @@ import { listConfiguredPair, toClientPair } from '../client-pairs.ts';
 import { readFlags } from '../command-line.ts';
 import { evaluateRead, evaluateSettings, readEtcdConfigFile, toMissingConfig } from '../evaluate-settings.ts';
 import { existsOnHost, type HostFiles } from '../host-files.ts';
+import { findTrustedEtcd } from '../process-owner.ts';
 import { readUnit } from '../systemd/read-unit.ts';
 import { isPortClosed } from '../tcp-table.ts';
 import { parseClientEndpoints } from '../urls.ts';
@@ -33,7 +35,7 @@ function probeRancher(host: HostFiles, product: RancherProduct): ProbedLocation[
 
 function probeDatastore(host: HostFiles, product: RancherProduct, config: string, settings: Settings): ProbedLocation {
   const { name } = distributionProfiles[product];
-  const dataDir = settings['data-dir'] || `/var/lib/rancher/${product}`;
+  const dataDir = findDataDir(host, product, settings);
   const external = settings['datastore-endpoint'];
   if (external) {
     const outcome = evaluateDatastore(host, external, settings, name);
@@ -45,9 +47,29 @@ function probeDatastore(host: HostFiles, product: RancherProduct, config: string
     const isSqlite = product === 'rke2' && !settings.server && existsOnHost(host, `${dataDir}/server/db/state.db`);
     if (!isSqlite) return probeProxy(host, dataDir, config, name);
   }
-  const path = `${dataDir}/server/db/etcd/config`;
+  const path = dataDir + generatedConfig;
   if (hasOnlyCertificates(host, dataDir)) return probeCertificates(host, dataDir);
   return { path, outcome: evaluateEmbedded(host, path, dataDir, name) };
+}
+
+const getDataDir = (product: RancherProduct, settings: Settings): string =>
+  settings['data-dir'] || `/var/lib/rancher/${product}`;
+
+/** Where the next start of the server looks for etcd's data. */
+export const getEtcdDirectory = (product: RancherProduct, settings: Settings): string =>
+  resolve('/', getDataDir(product, settings), 'server/db/etcd');
+
+const generatedConfig = '/server/db/etcd/config';
+
+/** An edit of `data-dir` does not move the etcd that RKE2 has already started. */
+function findDataDir(host: HostFiles, product: RancherProduct, settings: Settings): string {
+  const configured = getDataDir(product, settings);
+  const canBeMoved = product === 'rke2' && existsOnHost(host, '/etc/rancher/rke2');
+  if (!canBeMoved || existsOnHost(host, configured + generatedConfig)) return configured;
+  const running = readFlags(findTrustedEtcd(host, generatedConfig)?.args ?? [])['config-file'];
+  return running?.endsWith(generatedConfig) && existsOnHost(host, running)
+    ? running.slice(0, -generatedConfig.length)
+    : configured;
 }
 
 const getCertDir = (dataDir: string): string => `${dataDir}/server/tls/etcd`;
@@ -152,11 +174,19 @@ function listEtcdArgs(files: ReturnType<typeof readRancherSettings>['files']) {
     .map(({ path, values }) => ({ file: path, text: [values['etcd-arg'], values['etcd-arg+']].join() }));
 }
 
-/** The last value of each setting. Empty if the unit passes `--etcd-arg`, which replaces those of the files. */
+/** The last value of each setting. An `--etcd-arg` in the unit replaces those of the files. */
 export function listEtcdArgValues({ files, unit }: ReturnType<typeof readRancherSettings>) {
-  if (unit?.args.some((arg) => arg.startsWith('--etcd-arg'))) return [];
-  const args = listEtcdArgs(files).flatMap(({ file, text }) =>
-    [...text.matchAll(/(?:^|,)-*([a-z-]+)=([^,]*)/g)].map(([, name = '', value = '']) => ({ name, file, value })),
+  const inUnit = (unit?.args ?? []).flatMap((arg, index, all) => {
+    const text = arg === '--etcd-arg' ? all[index + 1] : /^--etcd-arg=(.*)/s.exec(arg)?.[1];
+    return text === undefined || unit === undefined ? [] : { file: unit.execStart.file, text };
+  });
+  // A list arrives joined by commas, and a value can have commas too.
+  const args = (inUnit.length > 0 ? inUnit : listEtcdArgs(files)).flatMap(({ file, text }) =>
+    [...text.matchAll(/(?:^|,)-*([a-z-]+)=(.*?)(?=,+-*[a-z-]+=|,*$)/gs)].map(([, name = '', value = '']) => ({
+      name,
+      file,
+      value,
+    })),
   );
   return [...new Map(args.map((arg) => [arg.name, arg])).values()];
 }

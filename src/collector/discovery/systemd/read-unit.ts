@@ -13,6 +13,8 @@ export type SystemdUnit = {
   /** Lowest priority first. */
   readonly variableSources: readonly VariableSource[];
   readonly args: readonly string[];
+  /** The absolute paths of the programs that run before and at the start, and of a script that a shell runs. */
+  readonly programs: readonly string[];
   readonly environment: Readonly<Record<string, string>>;
   readonly workingDir: string;
   /** A name or uid. Undefined for root, and for a dynamic user, to whom systemd hands the state directory. */
@@ -71,13 +73,15 @@ export function readUnit(host: HostFiles, requestedName: string, withDropIns = t
   const environment = Object.assign({}, ...variableSources.map(({ variables }) => variables)) as Record<string, string>;
   const { value: line = '', file = path } = settings.get('ExecStart')?.at(-1) ?? {};
   const directory = getValues('WorkingDirectory').flatMap(expand).at(-1)?.replace(/^-/, '');
+  const parse = (command: string) => parseExecStart(command, { expand, environment });
   return {
     name,
     path,
     files: [path, ...dropIns],
     execStart: { line, file },
     variableSources,
-    args: parseExecStart(line, { expand, environment }),
+    args: parse(line),
+    programs: [...getValues('ExecStartPre'), line].flatMap((command) => listPrograms(parse(command))),
     environment,
     workingDir: directory?.startsWith('/') ? directory : '/',
     user: getValues('DynamicUser').length > 0 ? undefined : getValues('User').flatMap(expand).at(-1),
@@ -87,6 +91,11 @@ export function readUnit(host: HostFiles, requestedName: string, withDropIns = t
     ),
     deniedFile: denied[0],
   };
+}
+
+function listPrograms(args: readonly string[]): readonly string[] {
+  const [program = '', script = ''] = args[0] === 'exec' ? args.slice(1) : args;
+  return [program, /(?:^|\/)(?:ba|da)?sh$/.test(program) ? script : ''].filter((path) => path.startsWith('/'));
 }
 
 /** Collects the values of each key in `[Service]`. An empty value resets the list. */

@@ -116,10 +116,11 @@ function splitVariableValue(value: string): string[] {
   );
 }
 
-/** Only removes quotes and expands variables. No shell runs. */
+/** Only removes quotes and redirections, and expands variables. No shell runs. */
 const splitScript = (script: string, environment: CommandContext['environment']): string[] =>
-  splitCommandLine(script).map((word) =>
-    word.replace(/\$(?:\{(\w+)\}|([A-Za-z_]\w*))/g, (_, braced, bare) => getOwn(environment, braced ?? bare) ?? ''),
+  splitCommandLine(script.replace(/\s(?:\d?>>?|&>>?|<)\s*(?:&[\d-]|"[^"]*"|'[^']*'|[^\s;|&]+)|\s\|\s[^"']*$/g, '')).map(
+    (word) =>
+      word.replace(/\$(?:\{(\w+)\}|([A-Za-z_]\w*))/g, (_, braced, bare) => getOwn(environment, braced ?? bare) ?? ''),
   );
 
 /**

@@ -70,7 +70,13 @@ export function addNodeEvidence(context: CauseContext, cause: PossibleCause): Po
   const isFollowing = member !== undefined && seesLeader(member.sample) === true;
   if (cause.severity === 'info' || isFollowing || !concernsLocalEtcd(context, cause)) return cause;
   const exit = explainExit(context, view.members) ?? explainExit(context, []);
-  const faults = listFaults(localNode, 'exit', 'tls', 'data', 'peers');
+  // A unit that does not start at boot raises no alert while etcd runs, but it explains why etcd does not.
+  const unstarted =
+    localNode?.supervisor?.state === 'stopped' ? localNode.faults?.filter(({ effect }) => effect === 'supervisor') : [];
+  const faults = [
+    ...(unstarted ?? []).filter(({ isSilent }) => isSilent),
+    ...listFaults(localNode, 'exit', 'tls', 'data', 'peers'),
+  ];
   const { supervisor } = localNode ?? {};
   const isUnexplained = exit?.failure === undefined && !cause.isLogged && member?.access !== 'full';
   const isNew = (fact: Optional<string>): fact is string =>

@@ -128,22 +128,22 @@ export const restartRisk: CauseDefinition = {
     const { view, commands } = context;
     const affected = getFindings(context, ['restart-risk']).flatMap((finding) => {
       const member = view.members.find(({ id }) => id === finding.subject);
-      const risk = member && listRestartRisks(member, view).find(({ check }) => check === 'restart-risk');
+      const risk = member && listRestartRisks(member, view).find(({ warning }) => warning?.check === 'restart-risk');
       return member && risk ? { finding, member, risk } : [];
     });
-    return [...Map.groupBy(affected, ({ risk }) => risk.text).values()].flatMap((group) => {
+    return [...Map.groupBy(affected, ({ risk }) => risk.reason).values()].flatMap((group) => {
       if (group[0] === undefined) return [];
       const { member, risk } = group[0];
       const members = group.map((entry) => entry.member);
       return {
         about: getSoleMember(members),
         confidence: 'high',
-        headline: `${members.length > 1 ? 'Each of ' : ''}${joinLabels(members)}: ${abbreviatePaths(risk.text)}.`,
-        effect: risk.effect,
+        headline: `${members.length > 1 ? 'Each of ' : ''}${joinLabels(members)}: ${abbreviatePaths(risk.reason)}.`,
+        effect: risk.warning?.effect,
         support: group.map(({ finding }) => finding),
         ownConsequences: risk.id.startsWith('start-') ? ['settings-differ'] : [],
-        evidence: [...new Set(group.map((entry) => entry.risk.evidence))],
-        steps: [risk.losesData && commands.snapshot(member), risk.remedy],
+        evidence: [...new Set(group.map((entry) => entry.risk.warning?.evidence))],
+        steps: [risk.warning?.losesData && commands.snapshot(member), risk.remedy],
       };
     });
   },

@@ -1,8 +1,8 @@
 import { getOrCreate, memoizeRecent } from '../../../util/collections.ts';
 import { formatDuration, joinLabels, joinNames, plural } from '../../../util/format.ts';
 import { formatDay } from '../../../util/time.ts';
-import type { CheckId } from '../../core/check-id.ts';
-import { rotateCaAdvice } from '../../core/step.ts';
+import { type Caveat, gateResults, type Refusal } from '../../core/gate-result.ts';
+import { formatStep, rotateCaAdvice, type Step } from '../../core/step.ts';
 import { timings } from '../../core/timings.ts';
 import { seesLeader } from '../../sample/access.ts';
 import {
@@ -11,31 +11,35 @@ import {
   findPeerCertificate,
   rejectsIssuer,
 } from '../../sample/certificate-faults.ts';
-import type { CaFile, VolatileData } from '../../sample/host-sample.ts';
+import type { CaFile, HostSample, VolatileData } from '../../sample/host-sample.ts';
 import type { StartFault } from '../../sample/local-node.ts';
 import type { Facts } from '../../view/facts.ts';
 import { isVoter } from '../../view/quorum.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type Check, type CheckFinding, listUnmeasured } from '../check.ts';
 
-/** A problem that is harmless while a member runs, but takes effect at its next restart. */
-export type RestartRisk = {
-  readonly id: string;
-  /** The check that warns about it. Without one, only the drain gate mentions it. */
-  readonly check?: CheckId | undefined;
-  /** Whether the member would rejoin after a restart. This becomes the drain gate's verdict. */
-  readonly canRejoin: 'yes' | 'no' | 'unknown';
-  readonly losesData?: boolean | undefined;
-  /** A clause about the member: "its data is on ...". */
-  readonly text: string;
-  readonly effect?: string | undefined;
-  readonly evidence?: string | undefined;
-  readonly remedy: string;
-};
+const { note, no, unknown } = gateResults;
 
-/** The checks and the drain gate share this list. It is derived from facts, so alert settings cannot change it. */
-export const listRestartRisks = (member: MemberView, facts: Facts): readonly RestartRisk[] =>
-  rules.flatMap((rule) => rule(member, facts) ?? []);
+/** A problem that is harmless while a member runs, but takes effect at its next restart. */
+type Objection = (Caveat | Refusal) & { readonly remedy: Step };
+
+/** The rules by the condition of the drain gate that they belong to, worst first. */
+export const restartRules = {
+  storage: checkStorage,
+  files: (member) => checkNextStart(member, (effect) => effect !== 'supervisor'),
+  unit: (member) => checkNextStart(member, (effect) => effect === 'supervisor'),
+  'peer-certificates': (member, facts) =>
+    [checkOwnCertificate, checkPeersCertificates, checkCaFiles].flatMap((rule) => rule(member, facts) ?? []),
+} as const satisfies Readonly<Record<string, (member: MemberView, facts: Facts) => readonly Objection[]>>;
+
+/** The checks and the gates share this list. Each reason is a clause about the member: "its data is on ...". */
+export const listRestartRisks = (member: MemberView, facts: Facts): readonly Objection[] =>
+  Object.values(restartRules).flatMap((rule) => rule(member, facts));
+
+const object = (answer: StartFault['answer'], id: string, reason: string, remedy: string): Objection => ({
+  ...{ note, no, unknown }[answer](id, reason, remedy),
+  remedy,
+});
 
 export const describeCertificateFaults = (faults: readonly CertificateFault[]) => ({
   text: `its peer certificate ${joinNames(faults.map(({ summary }) => summary))}`,
@@ -55,18 +59,6 @@ export function listLatentFaults({ sample }: MemberView, { members, at }: Facts,
   });
 }
 
-type RiskRule = (member: MemberView, facts: Facts) => RestartRisk | readonly RestartRisk[] | undefined;
-
-/** Worst first. */
-const rules: readonly RiskRule[] = [
-  checkStorage,
-  checkNextStart,
-  checkOwnCertificate,
-  checkPeersCertificates,
-  checkCaFiles,
-  listPendingChanges,
-];
-
 const startEffects: Readonly<Record<StartFault['effect'], string>> = {
   exit: 'etcd keeps running, but would not start again.',
   tls: 'etcd keeps running, but would not start again.',
@@ -78,62 +70,42 @@ const startEffects: Readonly<Record<StartFault['effect'], string>> = {
 };
 
 /** The faults that `findStartFaults` and the supervisor's state show on the member's host. */
-function checkNextStart(member: MemberView): readonly RestartRisk[] {
-  return (member.sample.host?.startFaults ?? []).map(({ effect, doubt, isSilent, text, remedy }) => {
-    const verdict = doubt === undefined ? 'no' : doubt === 'possible' ? 'unknown' : 'yes';
-    return {
-      id: `start-${effect}`,
-      check: isSilent || doubt === 'caveat' ? undefined : 'restart-risk',
-      canRejoin: effect === 'peers' ? allowIfPartitioned(member, verdict) : verdict,
-      losesData: effect === 'data',
+function checkNextStart(member: MemberView, isWanted: (effect: StartFault['effect']) => boolean): readonly Objection[] {
+  const faults = member.sample.host?.startFaults?.filter(({ effect }) => isWanted(effect)) ?? [];
+  return faults.map(({ effect, answer, isSilent, text, remedy }) => {
+    const objection = object(
+      effect === 'peers' ? allowIfPartitioned(member, answer) : answer,
+      `start-${effect}`,
       text,
-      effect: doubt === undefined ? startEffects[effect] : 'etcd keeps running, but its next start is in doubt.',
       remedy,
-    };
+    );
+    if (isSilent || answer === 'note') return objection;
+    const outcome = answer === 'no' ? startEffects[effect] : 'etcd keeps running, but its next start is in doubt.';
+    return { ...objection, warning: { check: 'restart-risk', effect: outcome, losesData: effect === 'data' } };
   });
 }
 
-/** An edit that no rule objects to is no reason to refuse, but the operator has to know that the restart applies it. */
-function listPendingChanges({ sample }: MemberView): RestartRisk | undefined {
-  const { differences = [], uncompared } = sample.host?.nextStart?.drift ?? {};
-  const changes = differences.flatMap(({ name, configured = 'unset', file, overriddenBy }) =>
-    overriddenBy === undefined ? `${name} (${configured} in ${file})` : [],
-  );
-  if (uncompared !== undefined) changes.push(uncompared);
-  if (changes.length === 0) return undefined;
-  return {
-    id: 'pending-changes',
-    canRejoin: 'yes',
-    text: `its restart applies changes to ${joinNames(changes)}`,
-    remedy: '',
-  };
-}
-
-const dataLoss = { check: 'restart-risk', canRejoin: 'no', losesData: true } as const;
-const storageRisks: Readonly<Record<VolatileData['storage'], Omit<RestartRisk, 'id' | 'remedy'>>> = {
+/** Test clusters use the storage without an effect on purpose, so it does not close the gate. */
+const storageRisks: Readonly<Record<VolatileData['storage'], { readonly text: string; readonly effect?: string }>> = {
   deleted: {
-    ...dataLoss,
     text: 'its data files were deleted',
     effect: 'etcd still has them open, and loses the data when it exits.',
   },
   overlay: {
-    ...dataLoss,
     text: 'its data is on an overlay file system, not on a volume',
     effect: 'The data is lost when the container is removed.',
   },
   'empty-dir': {
-    ...dataLoss,
     text: 'its data is in an emptyDir volume',
     effect: 'The data is lost when the pod is evicted or deleted.',
   },
-  // Test clusters use these two on purpose.
-  memory: { canRejoin: 'yes', text: 'its data is on tmpfs and does not survive a reboot' },
-  'root-overlay': { canRejoin: 'yes', text: 'its data is on an overlay that is possibly not persistent' },
+  memory: { text: 'its data is on tmpfs and does not survive a reboot' },
+  'root-overlay': { text: 'its data is on an overlay that is possibly not persistent' },
 };
 
-function checkStorage({ sample }: MemberView, { members }: Facts): RestartRisk | undefined {
+function checkStorage({ sample }: MemberView, { members }: Facts): readonly Objection[] {
   const data = sample.host?.startFiles?.volatileData;
-  if (data === undefined) return undefined;
+  if (data === undefined) return [];
   const { storage, path } = data;
   const rebuild =
     members.length > 1
@@ -144,15 +116,18 @@ function checkStorage({ sample }: MemberView, { members }: Facts): RestartRisk |
       ? rebuild
       : `stop etcd, copy its data directory to a volume and start it there. If stopping removes the container, ${rebuild}`;
   const remedy = `Save a snapshot on persistent storage. Then ${fix}`;
-  return { id: storage, evidence: `etcd has its files open in ${path}`, remedy, ...storageRisks[storage] };
+  const { text, effect } = storageRisks[storage];
+  if (effect === undefined) return [object('note', storage, text, remedy)];
+  const evidence = `etcd has its files open in ${path}`;
+  return [{ ...no(storage, text, remedy), warning: { check: 'restart-risk', effect, evidence, losesData: true } }];
 }
 
 /** The CA names of K3s, RKE2 and kOps, which reissue expired certificates when they start. */
 const renewingIssuers = /^CN=etcd-peer(-ca@\d+|s-ca-\w+)$/;
 
 /** A member that is already partitioned loses nothing by a restart, which can even fix it. */
-const allowIfPartitioned = ({ sample }: MemberView, verdict: RestartRisk['canRejoin']) =>
-  seesLeader(sample) === false ? 'yes' : verdict;
+const allowIfPartitioned = ({ sample }: MemberView, answer: StartFault['answer']) =>
+  seesLeader(sample) === false ? 'note' : answer;
 
 /** A drain approval is valid for as long as the lock lasts, so the certificates must outlast the lock. */
 function listFaultsDuringDrain(member: MemberView, facts: Facts): readonly CertificateFault[] {
@@ -166,84 +141,88 @@ function listFaultsDuringDrain(member: MemberView, facts: Facts): readonly Certi
   }));
 }
 
-function checkOwnCertificate(member: MemberView, facts: Facts): RestartRisk | undefined {
+function checkOwnCertificate(member: MemberView, facts: Facts): Objection | undefined {
   const faults = listFaultsDuringDrain(member, facts);
   if (faults.length === 0) return undefined;
   const issuer = findPeerCertificate(member.sample)?.issuer ?? '';
   const isRenewedAtStart = faults.every(({ isExpired }) => isExpired) && renewingIssuers.test(issuer);
-  const canRejoin = isRenewedAtStart ? 'yes' : allowIfPartitioned(member, 'no');
-  return { id: 'peer-certificate', check: 'peer-certificate', canRejoin, ...describeCertificateFaults(faults) };
+  const answer = isRenewedAtStart ? 'note' : allowIfPartitioned(member, 'no');
+  const { text, remedy } = describeCertificateFaults(faults);
+  return { ...object(answer, 'peer-certificate', text, remedy), warning: { check: 'peer-certificate' } };
 }
 
 /** Both ends verify a new connection, and any voter can be the leader by the time the member is back. */
-function checkPeersCertificates(member: MemberView, facts: Facts): RestartRisk | undefined {
+function checkPeersCertificates(member: MemberView, facts: Facts): Objection | undefined {
   const peers = facts.members.filter(
     (peer) => peer.sample.peerTls && peer.id !== member.id && isVoter(peer) && seesLeader(peer.sample),
   );
   const invalid = peers.filter((peer) => listFaultsDuringDrain(peer, facts).some(({ kind }) => kind !== 'trust'));
-  if (invalid.length > 0)
-    return {
-      id: 'certificates-of-peers',
-      canRejoin: allowIfPartitioned(member, 'no'),
-      text: `it would reject the peer ${plural(invalid, 'certificate')} of ${joinLabels(invalid)}`,
-      remedy: `Renew the peer ${plural(invalid, 'certificate')} of ${joinLabels(invalid)} (see etcdoc check)`,
-    };
+  if (invalid.length > 0) {
+    const certificates = `the peer ${plural(invalid, 'certificate')} of ${joinLabels(invalid)}`;
+    const remedy = `Renew ${certificates} (see etcdoc check)`;
+    return object(allowIfPartitioned(member, 'no'), 'certificates-of-peers', `it would reject ${certificates}`, remedy);
+  }
   const untrusted = peers.filter((peer) => rejectsIssuer(member.sample, peer.sample));
   // With a new CA file, the restart fixes the problem.
   if (untrusted.length === 0 || listCaFiles(member).some((file) => isPeerCa(file) && file.change)) return undefined;
-  return {
-    id: 'untrusted-peers',
-    canRejoin: allowIfPartitioned(member, 'unknown'),
-    text: `it does not trust the peer CA of ${joinLabels(untrusted)}`,
-    remedy: `Make sure that its --peer-trusted-ca-file contains the CAs of all members, then restart etcd. ${rotateCaAdvice}`,
-  };
+  return object(
+    allowIfPartitioned(member, 'unknown'),
+    'untrusted-peers',
+    `it does not trust the peer CA of ${joinLabels(untrusted)}`,
+    `Make sure that its --peer-trusted-ca-file contains the CAs of all members, then restart etcd. ${rotateCaAdvice}`,
+  );
 }
 
 const listCaFiles = ({ sample }: MemberView) => sample.host?.startFiles?.caFiles ?? [];
 const isPeerCa = ({ flag }: CaFile) => flag === 'peer-trusted-ca-file';
 
-function checkCaFiles(member: MemberView, { at, quorum }: Facts): RestartRisk | undefined {
+function checkCaFiles(member: MemberView, { at, quorum }: Facts): Objection | undefined {
   const files = listCaFiles(member);
   const hasTlsPeers = quorum.voters > 1 && member.sample.peerUrls[0]?.startsWith('https:');
   const peerCa = hasTlsPeers ? files.find(isPeerCa) : undefined;
-  const changed = [peerCa, files.find((file) => !isPeerCa(file))].find((file) => file?.change);
-  const evidence = changed && `--${changed.flag} ${changed.path} has a certificate that is newer than the process`;
-  const effect = 'etcd reads its CA files only at startup, so it still trusts the old CA.';
   const check = 'restart-risk';
-  if (peerCa !== undefined && peerCa.notAfter < at)
-    return {
-      id: 'peer-ca-expired',
-      check,
-      canRejoin: allowIfPartitioned(member, 'no'),
-      text: `its peer CA expired on ${formatDay(peerCa.notAfter)}`,
-      effect: 'Open peer connections keep working, but new ones fail.',
-      evidence: `every certificate in ${peerCa.path} has expired`,
-      remedy: `Renew the CA on all members, then restart them all. Expect a short loss of quorum. ${rotateCaAdvice}`,
-    };
+  if (peerCa !== undefined && peerCa.notAfter < at) {
+    const text = `its peer CA expired on ${formatDay(peerCa.notAfter)}`;
+    const remedy = `Renew the CA on all members, then restart them all. Expect a short loss of quorum. ${rotateCaAdvice}`;
+    const effect = 'Open peer connections keep working, but new ones fail.';
+    const warning = { check, effect, evidence: `every certificate in ${peerCa.path} has expired` } as const;
+    return { ...object(allowIfPartitioned(member, 'no'), 'peer-ca-expired', text, remedy), warning };
+  }
+  const changed = [peerCa, files.find((file) => !isPeerCa(file))].find((file) => file?.change);
   if (changed === undefined) return undefined;
+  const evidence = `--${changed.flag} ${changed.path} has a certificate that is newer than the process`;
+  const effect = 'etcd reads its CA files only at startup, so it still trusts the old CA.';
+  return { ...describeCaChange(member, changed, peerCa), warning: { check, effect, evidence } };
+}
+
+function describeCaChange(member: MemberView, { path }: CaFile, peerCa: CaFile | undefined): Objection {
   const text = 'its CA file changed after etcd started';
   // RKE2 restarts etcd when it writes the file itself, so this is probably a manual edit.
-  if (/\/server\/tls\/etcd\/(peer|server)-ca\.crt$/.test(changed.path)) {
-    const remedy = `If you edited the file, restore it. ${rotateCaAdvice}`;
-    return { id: 'ca-edited', check, canRejoin: 'unknown', text, effect, evidence, remedy };
-  }
+  if (/\/server\/tls\/etcd\/(peer|server)-ca\.crt$/.test(path))
+    return unknown('ca-edited', text, `If you edited the file, restore it. ${rotateCaAdvice}`);
   // A CA that was renewed with the same key is harmless, but the old key is not known.
   if (peerCa?.change === 'replaced')
-    return {
-      id: 'peer-ca-replaced',
-      check,
-      canRejoin: allowIfPartitioned(member, 'unknown'),
-      text: 'its peer CA was replaced after etcd started',
-      effect,
-      evidence,
-      remedy:
-        'Put both CAs in the file and keep the old peer certificates. Restart the members one at a time, then switch the certificates',
-    };
+    return object(
+      allowIfPartitioned(member, 'unknown'),
+      'peer-ca-replaced',
+      'its peer CA was replaced after etcd started',
+      'Put both CAs in the file and keep the old peer certificates. Restart the members one at a time, then switch the certificates',
+    );
   const remedy = 'Restart the members one at a time. Keep the old CA in the file while certificates from it are in use';
-  return { id: 'ca-changed', check, canRejoin: 'yes', text, effect, evidence, remedy };
+  return object('note', 'ca-changed', text, remedy);
 }
 
 const needsHost = "needs etcdoc on the member's host, with access to the etcd process";
+
+/** Says why the settings of the next start are unknown on a host that etcdoc can see. Undefined if they were read. */
+export function explainUnreadLaunch({ inspection }: HostSample): string | undefined {
+  if (inspection?.launchFile === undefined) return 'no unit or manifest that starts this etcd was found';
+  return inspection.isComplete ? undefined : `${inspection.launchFile} does not show all settings of this etcd`;
+}
+
+function explainUnmeasured({ sample: { host } }: MemberView): string | undefined {
+  return host?.startFiles === undefined ? needsHost : explainUnreadLaunch(host);
+}
 
 export const restartRiskCheck: Check = {
   id: 'restart-risk',
@@ -254,21 +233,18 @@ export const restartRiskCheck: Check = {
   inputs: "each member's settings, TLS files, addresses, data, mounts and supervisor",
   evaluateMember: (member, _, facts) =>
     (member.sample.host?.startFiles ?? (member.access === 'down' ? undefined : member.sample.host?.startFaults)) &&
-    reportRestartRisks('restart-risk', member, facts, 'the files of the etcd process'),
-  unmeasured: (facts) => listUnmeasured(facts, ({ sample }) => (sample.host?.startFiles ? undefined : needsHost)),
+    reportRestartRisks(member, facts),
+  unmeasured: (facts) =>
+    listUnmeasured(facts, (member) => (reportRestartRisks(member, facts) ? undefined : explainUnmeasured(member))),
   notApplicable: (members) => (members.some(({ sample }) => sample.host?.startFiles) ? undefined : needsHost),
   isInconclusive: (_, member) => member?.access !== 'full' || member.sample.host?.isStartPending === true,
 };
 
 /** One warning for all the restart risks of a member that belong to this check. */
-function reportRestartRisks(
-  check: CheckId,
-  member: MemberView,
-  facts: Facts,
-  source: string,
-): CheckFinding | undefined {
-  const risks = listRestartRisks(member, facts).filter((risk) => risk.check === check);
+function reportRestartRisks(member: MemberView, facts: Facts): CheckFinding | undefined {
+  const risks = listRestartRisks(member, facts).filter(({ warning }) => warning?.check === 'restart-risk');
   const [worst] = risks;
-  const text = risks.map((risk) => risk.text).join('; ');
-  return worst && { severity: 'warning', text, remedy: `${worst.remedy}.`, source };
+  const text = risks.map(({ reason }) => reason).join('; ');
+  const source = 'the files of the etcd process';
+  return worst && { severity: 'warning', text, remedy: `${formatStep(worst.remedy)}.`, source };
 }

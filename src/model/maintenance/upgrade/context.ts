@@ -2,10 +2,9 @@ import type { ClusterConditions } from '../../checks/config/conditions.ts';
 import type { RejectedValue } from '../../checks/config/rejected-values.ts';
 import type { Commands } from '../../commands/commands.ts';
 import type { DistributionId } from '../../commands/distributions.ts';
-import type { Step } from '../../core/step.ts';
+import type { Caveat, Refusal } from '../../core/gate-result.ts';
 import type { ForcedStart, SettingKind, SettingOrigin } from '../../sample/next-start.ts';
 import type { Facts } from '../../view/facts.ts';
-import type { Refusal } from '../refusal.ts';
 
 /** What was read about a member in addition to the samples. It holds no setting's value and no key. */
 export type UpgradeEvidence = {
@@ -67,19 +66,7 @@ export type UpgradeContext = {
   readonly isReplay: boolean;
 };
 
-/** A remark that does not change the answer. */
-type UpgradeNote = {
-  readonly id: string;
-  readonly answer: 'note';
-  readonly reason: string;
-  readonly remedy?: Step | undefined;
-};
-
-export function createNote(id: string, reason: string, remedy?: Step): UpgradeNote {
-  return { id, answer: 'note', reason, remedy };
-}
-
 /** Returns `false` or undefined in place of a reason that does not apply. */
-export type UpgradeRule = (context: UpgradeContext) => readonly (Refusal | UpgradeNote | false | undefined)[];
+export type UpgradeRule = (context: UpgradeContext) => readonly (Refusal | Caveat | false | undefined)[];
 
 export const liveCheckRemedy = 'run this check on the live cluster, because a recording does not have that data';

@@ -7,11 +7,11 @@ import {
 } from '../../checks/config/etcd-flags.ts';
 import { getDistributionUpgrade } from '../../checks/config/upgrade-facts.ts';
 import { getDistributionProfile } from '../../commands/distributions.ts';
+import { gateResults } from '../../core/gate-result.ts';
 import { type SettingKind, toVariableName } from '../../sample/next-start.ts';
-import { refusals } from '../refusal.ts';
-import { createNote, liveCheckRemedy, type UpgradeContext, type UpgradeMember, type UpgradeRule } from './context.ts';
+import { liveCheckRemedy, type UpgradeContext, type UpgradeMember, type UpgradeRule } from './context.ts';
 
-const { no, unknown } = refusals;
+const { no, unknown, note } = gateResults;
 
 export const flagRules: readonly UpgradeRule[] = [
   checkRemovedSettings,
@@ -67,12 +67,12 @@ function explainSetting({ flag, kind }: SettingUse, uses: readonly SettingUse[],
   const ifCustom = `if you added it to the settings of ${name}, ${change}`;
   const effect = getSettingEffect(flag, kind, target);
   if (effect === 'ignored')
-    return createNote('ignored-setting', `${target} ignores ${setting}`, bundlesEtcd ? ifCustom : change);
+    return note('ignored-setting', `${target} ignores ${setting}`, bundlesEtcd ? ifCustom : change);
   if (effect === 'breaks-peers')
     return no('removed-flag', `${target} ignores ${setting}, so peer TLS can fail`, remedy);
   const text = `${target} does not start with ${setting}`;
   if (ownFlags?.includes(flag))
-    return createNote(
+    return note(
       'distribution-flag',
       `${text}; upgrading ${name} replaces it, unlike changing only etcd's image`,
       ifCustom,
@@ -119,5 +119,5 @@ function checkUnreadSettings(context: UpgradeContext) {
     getDistributionUpgrade(distribution).usesConfigFile || unread.some((member) => member.isConfiguredElsewhere);
   if (holdsSettings && !members.some(wasRead))
     return [unknown('settings-unread', text, isReplay ? liveCheckRemedy : "run this check as root on a member's host")];
-  return [createNote('settings-unread', text, 'run this check as root on each host that is configured differently')];
+  return [note('settings-unread', text, 'run this check as root on each host that is configured differently')];
 }

@@ -1,12 +1,14 @@
 import { plural } from '../../../util/format.ts';
 import { describeForcedStart, isForcedStartCertain } from '../../checks/config/forced-start.ts';
+import { listRestartRisks } from '../../checks/config/restart-risks.ts';
+import { closesGate, gateResults } from '../../core/gate-result.ts';
+import { isPresent } from '../../core/step.ts';
 import type { ProblemId } from '../cluster-problems.ts';
-import { checkPendingRisks, listRestartRefusals } from '../drain-blockers.ts';
 import { listGateProblems } from '../gates.ts';
-import { refusals } from '../refusal.ts';
-import { createNote, type UpgradeContext, type UpgradeRule } from './context.ts';
+import { checkPendingCertificates, checkPendingFiles } from '../start-conditions.ts';
+import type { UpgradeContext, UpgradeRule } from './context.ts';
 
-const { no, unknown } = refusals;
+const { no, unknown, note } = gateResults;
 
 export const healthRules: readonly UpgradeRule[] = [checkCluster, checkLearners, checkRestartRisks, checkForcedStarts];
 
@@ -29,7 +31,7 @@ function checkCluster({ facts }: UpgradeContext) {
     ...listGateProblems(facts, 'upgrade').map((refusal) => ({ ...refusal, id: releasedIds[refusal.id] ?? refusal.id })),
     facts.clusterId !== undefined &&
       voters === needed &&
-      createNote('downtime', `with ${plural(voters, '# voter')}, etcd is unavailable during each restart`),
+      note('downtime', `with ${plural(voters, '# voter')}, etcd is unavailable during each restart`),
   ];
 }
 
@@ -49,10 +51,13 @@ function checkLearners({ facts }: UpgradeContext) {
 
 function checkRestartRisks({ facts }: UpgradeContext) {
   const risks = facts.members.flatMap((member) =>
-    listRestartRefusals(facts, member).map((risk) => ({
-      ...risk,
-      reason: `restarting ${member.label} is a risk: ${risk.reason}`,
-    })),
+    listRestartRisks(member, facts)
+      .filter(closesGate)
+      .map((risk) => ({
+        ...risk,
+        reason: `restarting ${member.label} is a risk: ${risk.reason}`,
+      })),
   );
-  return [...risks, ...checkPendingRisks(facts)].map((refusal) => ({ ...refusal, id: 'restart-risk' }));
+  const pending = checkPendingFiles(facts.members) ?? checkPendingCertificates(facts);
+  return [...risks, pending].filter(isPresent).map((refusal) => ({ ...refusal, id: 'restart-risk' }));
 }

@@ -7,13 +7,13 @@ import {
 } from '../../checks/config/advisories.ts';
 import { findUpgradeGuide, getDistributionUpgrade } from '../../checks/config/upgrade-facts.ts';
 import { getDistributionProfile } from '../../commands/distributions.ts';
+import { gateResults } from '../../core/gate-result.ts';
 import type { Step } from '../../core/step.ts';
 import { compareVersions, countMinorsApart, toMinorVersion } from '../../sample/versions.ts';
 import { findDowngradeTarget } from '../../view/version-direction.ts';
-import { refusals } from '../refusal.ts';
-import { createNote, type UpgradeContext, type UpgradeRule } from './context.ts';
+import type { UpgradeContext, UpgradeRule } from './context.ts';
 
-const { no, unknown } = refusals;
+const { no, unknown, note } = gateResults;
 
 export const pathRules: readonly UpgradeRule[] = [
   checkKnownReleases,
@@ -104,9 +104,8 @@ function checkPatchRelease(context: UpgradeContext) {
   return [
     tooOld.length > 0
       ? no('min-patch', text, `upgrade ${subject} ${advised} or a later ${guide.from}`)
-      : listBefore(advised).length > 0 &&
-        createNote('recommended-patch', `etcd recommends upgrading to ${advised} first`),
-    hint !== undefined && createNote('distribution', hint),
+      : listBefore(advised).length > 0 && note('recommended-patch', `etcd recommends upgrading to ${advised} first`),
+    hint !== undefined && note('distribution', hint),
   ];
 }
 
@@ -132,8 +131,6 @@ function checkEnabledDowngrade({ facts, target, commands }: UpgradeContext) {
 
 function checkTargetAdvisories({ target, conditions }: UpgradeContext) {
   return findAdvisories(target, [target], () => conditions).map(({ severity, text }) =>
-    severity === 'critical'
-      ? no('advisory', text, 'choose a later release')
-      : createNote('advisory', `${target}: ${text}`),
+    severity === 'critical' ? no('advisory', text, 'choose a later release') : note('advisory', `${target}: ${text}`),
   );
 }

@@ -1,9 +1,9 @@
 import { joinLabels } from '../../../util/format.ts';
 import { isFlagAccepted } from '../../checks/config/etcd-flags.ts';
 import { getDefaultSnapshotCount, v2Releases } from '../../checks/config/upgrade-facts.ts';
+import { gateResults } from '../../core/gate-result.ts';
 import { inEtcdArg } from '../../core/step.ts';
 import { compareVersions } from '../../sample/versions.ts';
-import { refusals } from '../refusal.ts';
 import {
   liveCheckRemedy,
   type UpgradeContext,
@@ -12,7 +12,7 @@ import {
   type V2Leftovers,
 } from './context.ts';
 
-const { no, unknown } = refusals;
+const { no, unknown } = gateResults;
 
 export const v2Rules: readonly UpgradeRule[] = [
   checkV2Keys,

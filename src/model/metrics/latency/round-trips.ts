@@ -22,11 +22,15 @@ export function addUsualLinks(links: UsualLinks, member: MemberSample, moment: M
   return result;
 }
 
-/** `fastest` is the lowest usual p90 of all links. A link far slower than that is a problem, even if usual. */
+/**
+ * `fastest` is the lowest usual p90 of all links. A link far slower than that is usual only if it has mostly been this
+ * slow, as the link to another region is.
+ */
 export function judgeRoundTrip(reading: Reading, link: UsualLink | undefined, fastest: number): Reading {
   const { value, level } = reading;
   if (link === undefined || value === undefined || level === 'ok') return reading;
   const critical = metricRegistry.peerRttP99.levels?.critical ?? 0;
-  const isUsual = value <= Math.min(critical, usualFactor * link.p90, peerFactor * fastest);
+  const limit = Math.max(usualFactor * link.mean, Math.min(usualFactor * link.p90, peerFactor * fastest));
+  const isUsual = value <= Math.min(critical, limit);
   return isUsual ? { ...reading, level: 'ok', usual: link.mean } : { ...reading, usual: link.mean };
 }

@@ -1,16 +1,14 @@
-import { joinLabels, plural } from '../../util/format.ts';
+import { formatSeconds, joinLabels, plural } from '../../util/format.ts';
 import { quoteShellArg } from '../../util/strings.ts';
-import { listRestartRisks } from '../checks/config/restart-risks.ts';
+import { type GateResult, gateResults, type Refusal } from '../core/gate-result.ts';
 import { hasSlowScrape, lacksAddress } from '../sample/access.ts';
 import type { Facts } from '../view/facts.ts';
 import { isVoter, listUnqueriedVoters } from '../view/quorum.ts';
+import { formatSlowness } from '../view/slowness.ts';
 import type { MemberView } from '../view/view.ts';
-import type { ProblemId } from './cluster-problems.ts';
-import { listGateProblems } from './gates.ts';
+import { type ConditionRules, type DrainContext, markUnchecked } from './condition.ts';
 import { findActiveLock } from './lock.ts';
-import { checkLastApiServer, checkNodes } from './node-blockers.ts';
-import { findLargestGroup, listPartitionedPairs } from './peer-links.ts';
-import { type Refusal, refusals } from './refusal.ts';
+import { describeUnseenLinks, findLargestGroup, findUsualDistance, listPartitionedPairs } from './peer-links.ts';
 import {
   describeRecentStarts,
   describeWriteFailures,
@@ -22,80 +20,106 @@ import {
   uptimeRemedy,
 } from './voter-problems.ts';
 
-const { no, wait, unknown, pending } = refusals;
+const { proof, routineProof, no, wait, unknown, pending } = gateResults;
 
-/**
- * The drain gate: returns everything that forbids taking a member down, most important first. The rules about the
- * remaining voters also apply to a member that seems down, because it can be unreachable only from here.
- */
-export function findDrainBlockers(facts: Facts, member: MemberView): readonly Refusal[] {
-  const isDown = isDownAlready(member);
-  const voterGate = isDown ? 'drain-down' : 'drain';
-  const problems = listGateProblems(facts, isVoter(member) ? voterGate : 'drain-learner', member.id);
-  const prerequisite = problems.find(({ id }) => prerequisiteIds.has(id));
-  if (member.state.kind === 'never-started' && prerequisite?.id !== 'unreachable') return [];
-  const rejoin = isDown ? [] : findRejoinBlockers(facts, member);
-  // A fault in the member's files can be why nothing else is known.
-  const faults = rejoin.filter(({ isTransient }) => !isTransient && member.sample.host?.startFaults?.length);
-  if (prerequisite !== undefined) return sortBlockers([prerequisite, ...faults]);
-  const lastApiServer = checkLastApiServer(facts, member);
-  if (!isVoter(member)) return sortBlockers([...problems, lastApiServer, ...rejoin]);
-  if (facts.quorum.voters === 1) return [onlyVoter, ...faults];
-  const others = facts.members.filter((other) => other.id !== member.id && isVoter(other));
-  const context = { facts, member, others, healthy: others.filter((other) => findVoterProblem(other) === undefined) };
-  const quorum = [
-    checkVoterCount(context),
-    checkPeerLinks(context),
-    checkUptime(context),
-    checkRoundTrips(context),
-    checkSuspectedDisks(context) ?? checkSlowResponses(context),
-  ];
-  const proof = [checkReads(context), checkWriteEvidence(context)];
-  const nodes = checkNodes(facts, member, others);
-  return sortBlockers([...quorum, ...problems, lastApiServer, nodes, ...proof, ...rejoin]);
-}
+/** The conditions on the voters that would remain. */
+export const quorumRules = {
+  voters: {
+    object: (context) => [!lacksOnlySpeed(context) && checkVoterCount(context)],
+    prove: (context) =>
+      countResponding(context) >= context.facts.quorum.needed
+        ? routineProof('enough other voters take part in raft')
+        : unproven('the other voters are not measured'),
+  },
+  latency: {
+    object: (context) => [
+      lacksOnlySpeed(context) && checkVoterCount(withoutSlowVoters(context)),
+      checkRoundTrips(context),
+      checkSuspectedDisks(context) ?? checkSlowResponses(context),
+    ],
+    prove: proveLatency,
+  },
+  'peer-links': { object: (context) => [checkPeerLinks(context)], prove: proveLinks },
+  uptime: {
+    object: (context) => [checkUptime(context)],
+    prove: ({ facts, healthy }) =>
+      healthy.filter((other) => !isRecentlyStarted(other)).length >= facts.quorum.needed
+        ? routineProof('enough other voters have been up for a minute')
+        : unproven('the uptime of the other voters is not checked'),
+  },
+  service: { object: (context) => [checkReads(context), checkWriteEvidence(context)], prove: proveService },
+} as const satisfies Readonly<Record<string, ConditionRules>>;
+
+/** The other voters without a problem, or without one that `--ignore latency` does not accept. */
+export const listHealthyVoters = ({ ignoredReasons }: Facts, others: readonly MemberView[]): readonly MemberView[] =>
+  others.filter((other) => findVoterProblem(other, ignoredReasons?.includes('latency')) === undefined);
 
 /** "1 healthy voter of 3 would remain, 2 needed" */
-export function describeVotersLeft(facts: Facts, member: MemberView): string {
-  const rest = facts.members.filter((other) => other.id !== member.id && isVoter(other) && !findVoterProblem(other));
+export function describeVotersLeft({ facts, healthy }: DrainContext): string {
   const { voters, needed } = facts.quorum;
-  const atMost = rest.some(isRecentlyStarted) ? 'at most ' : '';
-  return `${atMost}${plural(rest, '# healthy voter')} of ${voters} would remain, ${needed} needed`;
+  const atMost = healthy.some(isRecentlyStarted) ? 'at most ' : '';
+  const noun = healthy.some((other) => findVoterProblem(other)) ? '# voter' : '# healthy voter';
+  return `${atMost}${plural(healthy, noun)} of ${voters} would remain, ${needed} needed`;
 }
 
-/** The member to drain, the other voters, and the healthy subset of those voters. */
-type DrainContext = {
-  readonly facts: Facts;
-  readonly member: MemberView;
-  readonly others: readonly MemberView[];
-  readonly healthy: readonly MemberView[];
-};
+const unproven = (reason: string): Refusal => pending('unproven', reason);
 
-/** With one of these problems, the remaining voters cannot be assessed. */
-const prerequisiteIds = new Set<ProblemId>(['unreachable', 'member-list', 'no-quorum', 'alarms-hidden', 'no-leader']);
+const countResponding = ({ others }: DrainContext): number =>
+  others.filter((other) => findVoterProblem(other, true) === undefined).length;
 
-const onlyVoter: Refusal = {
-  ...no(
-    'only-voter',
-    'it is the only voter, so etcd would stop',
-    'add members, or take a snapshot and accept the outage',
-  ),
-  brief: 'etcd has only one voter',
-};
+/** Whether the quorum would be complete if slow voters counted. */
+const lacksOnlySpeed = (context: DrainContext): boolean => countResponding(context) >= context.facts.quorum.needed;
 
-const sortBlockers = (blockers: readonly (Refusal | undefined)[]): readonly Refusal[] =>
-  blockers.filter((blocker) => blocker !== undefined).sort((a, b) => rank(a) - rank(b));
+const withoutSlowVoters = (context: DrainContext): DrainContext => ({
+  ...context,
+  healthy: context.others.filter((other) => findVoterProblem(other) === undefined),
+});
 
-/** The lock and a planned reboot explain the transient problems that come with them, so they are reported first. */
-function rank({ id, answer, isTransient }: Refusal): number {
-  if (id === 'lock') return -1;
-  if (answer === 'no') return isTransient ? 2 : 0;
-  if (answer === 'wait') return { reboot: 1, uptime: 5 }[id] ?? 4;
-  return isTransient ? 6 : 3;
+function proveLatency({ facts, others, healthy }: DrainContext): GateResult {
+  const unmeasured = others.filter(({ sample, access }) => access !== 'down' && sample.metrics === undefined);
+  if (unmeasured.length > 0)
+    return markUnchecked(`the disk latency of ${joinLabels(unmeasured)} is unknown (no metrics)`, 'disk latency');
+  if (healthy.length < facts.quorum.needed) return unproven('the latency of the other voters is not checked');
+  const notes = healthy.flatMap((other) => {
+    const { label, slowness } = other;
+    if (slowness?.isTolerable) return `${label} is slow (${formatSlowness(slowness)})`;
+    const seconds = findUsualDistance(other, facts);
+    return seconds === undefined ? [] : `${label} is far away as usual (peer RTT ${formatSeconds(seconds)})`;
+  });
+  if (notes.length === 0) return routineProof('the other voters are not slow');
+  return proof(`${notes.join(', ')}, with enough margin to the election timeout`);
 }
+
+/** A follower's reads prove its link to the leader. Only their metrics show the links between followers. */
+function proveLinks({ facts, member, healthy }: DrainContext): GateResult {
+  const unseen = describeUnseenLinks(facts, member);
+  if (unseen !== undefined) return markUnchecked(unseen, 'peer links');
+  const linked = healthy.filter((other) => hasServedRead(other) && (member.role !== 'leader' || other.sample.metrics));
+  return findLargestGroup(linked, facts).length >= facts.quorum.needed
+    ? routineProof('enough other voters reach each other')
+    : markUnchecked('the links between the other voters are not checked');
+}
+
+const hasServedRead = ({ reads }: MemberView): boolean => reads === 'served' || reads === 'heard';
+
+function proveService({ facts, member, healthy }: DrainContext): GateResult {
+  const working = healthy.filter((other) => hasServedRead(other) && !other.isDiskUnverified);
+  if (working.length >= facts.quorum.needed) {
+    // Recordings up to 0.18 have a read only now and then.
+    const read = working.every(({ reads }) => reads === 'served') ? 'served a read' : 'reached the leader';
+    return proof(`${joinLabels(working)} ${plural(working, 'has', 'have')} just ${read} and stored a write`);
+  }
+  if (isSlowLeader(member)) return markUnchecked('reads are checked again once the leader has moved', 'reads');
+  return unproven('too few other voters have just served a read and stored a write');
+}
+
+/** A slow leader delays all reads. It gets no yes anyway, and the gate is asked again once it has been moved. */
+const isSlowLeader = (member: MemberView): boolean =>
+  member.role === 'leader' && member.reads === 'late' && findVoterProblem(member) !== undefined;
 
 /** Voters of unknown health count as healthy here, because they are a cluster problem of their own. */
-function checkVoterCount({ facts, member, others, healthy }: DrainContext): Refusal | undefined {
+function checkVoterCount(context: DrainContext): Refusal | undefined {
+  const { facts, member, others, healthy } = context;
   const unknownCount = others.filter(({ sample }) => lacksAddress(sample)).length + listUnqueriedVoters(facts).length;
   const missing = facts.quorum.needed - healthy.length - unknownCount;
   if (missing <= 0) return undefined;
@@ -116,7 +140,7 @@ function checkVoterCount({ facts, member, others, healthy }: DrainContext): Refu
   return {
     ...no(
       id,
-      prefix + [describeVotersLeft(facts, member), texts.join(', ')].filter(Boolean).join(': '),
+      prefix + [describeVotersLeft(context), texts.join(', ')].filter(Boolean).join(': '),
       problems.length === 0
         ? 'add a voter before you take this one down'
         : 'wait until the other voters are healthy, or fix them',
@@ -176,13 +200,12 @@ function checkSlowResponses({ facts, healthy }: DrainContext): Refusal | undefin
 
 /** Stored entries do not prove that the leader hears a member, or that the member applies them. A read does. */
 function checkReads({ facts, member, healthy }: DrainContext): Refusal | undefined {
-  // A slow leader delays all reads. It gets no yes anyway, and the gate is asked again once it has been moved.
-  if (member.role === 'leader' && member.reads === 'late' && findVoterProblem(member) !== undefined) return undefined;
+  if (isSlowLeader(member)) return undefined;
   // It takes several samples to tell a member that is slow from one late read.
   const isSuspect = (other: MemberView) => other.reads === 'late' || (facts.isHistoryShort && other.hadLateRead);
-  const unproven = healthy.filter((other) => isSuspect(other) || (other.reads !== 'served' && other.reads !== 'heard'));
-  if (unproven.length === 0 || healthy.length - unproven.length >= facts.quorum.needed) return undefined;
-  const hidden = unproven.filter(({ sample }) => sample.status === undefined);
+  const untested = healthy.filter((other) => isSuspect(other) || !hasServedRead(other));
+  if (untested.length === 0 || healthy.length - untested.length >= facts.quorum.needed) return undefined;
+  const hidden = untested.filter(({ sample }) => sample.status === undefined);
   if (healthy.length - hidden.length < facts.quorum.needed && hidden.length > 0) {
     const reason = `no read through ${joinLabels(hidden)} is possible: only ${plural(hidden, 'its', 'their')} metrics are reachable`;
     return unknown(
@@ -191,7 +214,7 @@ function checkReads({ facts, member, healthy }: DrainContext): Refusal | undefin
       `make the client port of ${joinLabels(hidden)} reachable, or ask from another host`,
     );
   }
-  const late = unproven.filter(isSuspect);
+  const late = untested.filter(isSuspect);
   const remedy = 'if this lasts, run etcdoc check';
   if (late.length > 0) {
     const reason = `reads through ${joinLabels(late)} do not complete in time`;
@@ -199,7 +222,7 @@ function checkReads({ facts, member, healthy }: DrainContext): Refusal | undefin
   }
   return unknown(
     'leader-link',
-    `${joinLabels(unproven)} ${plural(unproven, 'has', 'have')} not served a read yet`,
+    `${joinLabels(untested)} ${plural(untested, 'has', 'have')} not served a read yet`,
     remedy,
     true,
   );
@@ -237,36 +260,4 @@ function checkWriteEvidence({ facts, member, healthy }: DrainContext): Refusal |
       `etcdoc check --can-drain ${quoteShellArg(member.label)} --write-test ${facts.connectionFlags ?? ''}`.trimEnd(),
   };
   return { ...unknown('write-evidence', reason, remedy, true), brief: 'cluster is idle, disks not verified' };
-}
-
-/** Returns the worst reason why the member would not rejoin after a restart. */
-function findRejoinBlockers(facts: Facts, member: MemberView): readonly Refusal[] {
-  const risks = listRestartRefusals(facts, member);
-  const risk = risks.find(({ answer }) => answer === 'no') ?? risks[0];
-  if (risk === undefined) return checkPendingRisks(facts, [member]);
-  const failure = risk.id === 'start-clients' ? 'would not serve its clients' : 'could not rejoin';
-  const verdict = risk.answer === 'no' ? failure : 'is not verified as safe to restart';
-  return [{ ...risk, reason: `it ${verdict}: ${risk.reason}`, brief: `${member.label} ${verdict}` }];
-}
-
-/** The restart risks that could keep a member from rejoining. Each reason is a clause about the member. */
-export const listRestartRefusals = (facts: Facts, member: MemberView): readonly Refusal[] =>
-  listRestartRisks(member, facts).flatMap(({ id, canRejoin, text, remedy }) =>
-    canRejoin === 'yes' ? [] : refusals[canRejoin](id, text, remedy),
-  );
-
-/** The restart risks are incomplete until the peer certificates and the files of `members` have been read. */
-export function checkPendingRisks(facts: Facts, members = facts.members): readonly Refusal[] {
-  if (members.some(({ sample }) => sample.host?.isStartPending))
-    return [pending('start-pending', "etcd's settings and files have not been read yet")];
-  if (!facts.members.some(({ sample }) => sample.peerTls?.state === 'pending')) return [];
-  return [pending('peer-tls-pending', 'the peer certificates have not been read yet')];
-}
-
-/** Caveats for a yes. An unread certificate does not block, because firewalls often restrict the peer port. */
-export function listRejoinCaveats(facts: Facts, member: MemberView): readonly string[] {
-  const unread = facts.members.filter(({ sample }) => sample.peerTls?.state === 'unreachable');
-  const caveats = listRestartRisks(member, facts).flatMap(({ check, text }) => (check === undefined ? text : []));
-  if (unread.length === 0) return caveats;
-  return [...caveats, `the peer certificates of ${joinLabels(unread)} are not verified (peer port unreachable)`];
 }

@@ -1,0 +1,37 @@
+import type { GateResult } from '../core/gate-result.ts';
+import type { IgnorableReason } from '../core/option-values.ts';
+import type { CheckedCondition, ConditionGroup } from './drain-conditions.ts';
+
+const groups: readonly ConditionGroup[] = ['etcd', 'Kubernetes', 'next start'];
+
+/** Lists for each group of conditions what is refused, what is proven, and what is not checked. */
+export function summarizeConditions(
+  conditions: readonly CheckedCondition[],
+): readonly (readonly [ConditionGroup, readonly string[]])[] {
+  return groups.flatMap((group) => {
+    const rows = conditions.filter((condition) => condition.group === group);
+    const results = rows.flatMap((row) => row.results.map((result) => ({ row, result })));
+    const listed = results.filter(({ result }) => result.answer !== 'yes' || !result.isRoutine);
+    const texts = (listed.length > 0 ? listed : results)
+      .toSorted((a, b) => order[a.result.answer] - order[b.result.answer])
+      .map(({ row, result }) => describeResult(row, result));
+    return texts.length === 0 ? [] : [[group, [...new Set(texts)]] as const];
+  });
+}
+
+const order = { no: 0, wait: 0, unknown: 1, yes: 2, note: 3 } as const;
+
+function describeResult(row: CheckedCondition, result: GateResult): string {
+  if (result.answer === 'yes') return result.reason;
+  if (result.answer === 'note') return result.listed ?? result.reason;
+  const text = result.brief ?? result.reason;
+  if (row.ignored.includes(result)) return `ignored (${row.id}): ${text}`;
+  return `${result.answer === 'unknown' ? 'not checked' : 'refused'}: ${text}`;
+}
+
+export const describeWayThrough = (reasons: readonly IgnorableReason[]): string =>
+  `to accept this risk, add --ignore ${reasons.join()}`;
+
+/** The conditions that the user has accepted with `--ignore`, for JSON. */
+export const listIgnored = (conditions: readonly CheckedCondition[]) =>
+  conditions.flatMap(({ id, ignored }) => ignored.map(({ reason }) => ({ id, reason })));

@@ -1,0 +1,119 @@
+import { joinLabels, joinNames, plural } from '../../util/format.ts';
+import { explainUnreadLaunch, restartRules } from '../checks/config/restart-risks.ts';
+import { type Caveat, type GateResult, gateResults, type Refusal } from '../core/gate-result.ts';
+import { isPresent } from '../core/step.ts';
+import type { Facts } from '../view/facts.ts';
+import type { MemberView } from '../view/view.ts';
+import { type ConditionRules, type DrainContext, markUnchecked } from './condition.ts';
+
+const { proof, routineProof, pending } = gateResults;
+
+const subject = 'next start';
+
+/** Whether the member would rejoin after a restart. Only its own host shows most of that. */
+export const startRules = {
+  storage: {
+    object: ({ facts, member }) => restartRules.storage(member, facts),
+    prove: ({ member }) =>
+      member.sample.host?.startFiles
+        ? routineProof('its data is on persistent storage')
+        : describeUnseen(member, 'its storage is not checked'),
+  },
+  files: {
+    object: ({ member }) => [checkPendingFiles([member]), ...restartRules.files(member), ...listChanges(member)],
+    prove: proveFiles,
+  },
+  unit: { object: ({ member }) => restartRules.unit(member), prove: proveUnit },
+  'peer-certificates': {
+    object: ({ facts, member }) => [
+      checkPendingCertificates(facts),
+      ...restartRules['peer-certificates'](member, facts),
+    ],
+    prove: provePeerCertificates,
+  },
+  boot: {
+    object: () => [],
+    prove: ({ member }) => describeUnseen(member, 'the firewall and the rest of the boot are not checked'),
+  },
+} as const satisfies Readonly<Record<string, ConditionRules>>;
+
+/** The restart risks are incomplete until the files of `members` have been read. */
+export function checkPendingFiles(members: readonly MemberView[]): Refusal | undefined {
+  if (members.some(({ sample }) => sample.host?.isStartPending))
+    return pending('start-pending', "etcd's settings and files have not been read yet");
+  return undefined;
+}
+
+export function checkPendingCertificates({ members }: Facts): Refusal | undefined {
+  if (!members.some(({ sample }) => sample.peerTls?.state === 'pending')) return undefined;
+  return pending('peer-tls-pending', 'the peer certificates have not been read yet');
+}
+
+/** A daemon that relays the metrics of a host can lack access to its files. */
+const isHostSeen = ({ sample: { host } }: MemberView): boolean =>
+  host !== undefined && (host.from === undefined || host.inspection !== undefined);
+
+/** From another host, one caveat covers everything that only the member's own host shows. */
+const describeOtherHost = ({ label }: MemberView): Caveat => ({
+  ...markUnchecked(`its next start is not checked (ask on ${label})`, subject),
+  listed: `not checked; run this command on ${label}`,
+});
+
+const describeUnseen = (member: MemberView, reasonOnHost: string): Caveat =>
+  isHostSeen(member) ? markUnchecked(reasonOnHost) : describeOtherHost(member);
+
+/** An edit that no rule objects to is no reason to refuse, but only a start can verify it. */
+function listChanges({ sample: { host } }: MemberView): readonly Caveat[] {
+  const { differences = [], uncompared } = host?.nextStart?.drift ?? {};
+  const { changedFiles = uncompared ? [uncompared] : [], strayManifests = [] } = host?.inspection ?? {};
+  const settings = differences.flatMap(({ name, configured = 'unset', file, overriddenBy }) =>
+    overriddenBy === undefined ? `${name} (${configured} in ${file})` : [],
+  );
+  const unread = host && (changedFiles.length > 0 || settings.length > 0) ? explainUnreadLaunch(host) : undefined;
+  return [
+    changedFiles.length > 0 &&
+      `${joinNames(changedFiles)} changed after etcd started, and ${plural(changedFiles, 'is', 'are')} not verified`,
+    strayManifests.length > 0 &&
+      `${joinNames(strayManifests)} also ${plural(strayManifests, 'defines', 'define')} etcd's pod, and it is not verified which file the kubelet runs`,
+    settings.length > 0 && `its restart applies changes to ${joinNames(settings)}`,
+    unread !== undefined && `its next start is not checked: ${unread}`,
+  ]
+    .filter(isPresent)
+    .map((reason) => markUnchecked(reason, 'changed files'));
+}
+
+/** The running etcd is the proof of the files that are older than it. */
+function proveFiles({ member }: DrainContext): GateResult {
+  const { host } = member.sample;
+  if (host === undefined || !isHostSeen(member)) return describeOtherHost(member);
+  const unread = explainUnreadLaunch(host);
+  if (unread !== undefined)
+    return {
+      ...markUnchecked(`its next start is not checked: ${unread}`, subject),
+      listed: `its files are not checked: ${unread}`,
+    };
+  const file = host.inspection?.launchFile;
+  if (host.inspection?.isWorking) return proof(`etcd runs from ${file}, and none of its files has changed`);
+  return markUnchecked(`${file} has no known fault, but no working etcd proves it`, subject);
+}
+
+function proveUnit({ member }: DrainContext): GateResult {
+  const { name, startsAtBoot } = member.sample.host?.inspection?.unit ?? {};
+  if (startsAtBoot) return proof(`${name} starts at boot`);
+  if (name === undefined) return describeUnseen(member, 'no systemd unit is checked');
+  const why = startsAtBoot === undefined ? 'systemctl did not respond' : 'systemd does not run it';
+  return markUnchecked(`${name} is not checked, because ${why}`, name);
+}
+
+/** An unread certificate does not block, because firewalls often restrict the peer port. */
+function provePeerCertificates({ facts: { members } }: DrainContext): GateResult {
+  const running = members.filter(({ state }) => state.kind !== 'never-started');
+  const secured = running.filter(({ sample }) => !sample.peerUrls[0]?.startsWith('http:'));
+  if (secured.length === 0) return routineProof('the peers use no certificates');
+  const unread = secured.filter(({ sample }) => sample.peerTls?.certificate === undefined);
+  if (unread.length === 0) return routineProof('the peer certificates are valid');
+  const blocked = unread.filter(({ sample }) => sample.peerTls?.state === 'unreachable');
+  if (blocked.length === 0) return markUnchecked(`the peer certificates of ${joinLabels(unread)} are not verified`);
+  const reason = `the peer certificates of ${joinLabels(blocked)} are not verified (peer port unreachable)`;
+  return markUnchecked(reason, 'peer certificates');
+}
