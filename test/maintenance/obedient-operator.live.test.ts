@@ -22,7 +22,7 @@ const plans = Array.from({ length: Number(process.env.ETCDOC_TEST_RUNS || 3) }, 
 );
 
 /** Stands in for kubectl and ssh, and waits until the test has simulated the command. */
-const stub = 'echo "called $(basename "$0") $*"; read done';
+const stub = '[ "$3" = etcdoc ] && shift 2 && exec "$@"; echo "called $(basename "$0") $*"; read done';
 
 test.concurrent.for(plans)('obeying the $operator does no harm: seed $seed, fault $fault', async (plan, context) => {
   const trace: string[] = [];

@@ -16,8 +16,8 @@ import { nodes, rke2Names, startControlPlane } from './control-plane.ts';
 
 runWithShortTimings();
 
-/** A stub for kubectl and ssh. It prints its arguments and waits until the test has simulated the command. */
-const stubScript = 'echo "called $(basename "$0") $*"; read done';
+/** A stub for kubectl and ssh. It runs etcdoc here. It prints other commands, and waits until they are simulated. */
+const stubScript = '[ "$3" = etcdoc ] && shift 2 && exec "$@"; echo "called $(basename "$0") $*"; read done';
 
 test('the README loop reboots three nodes as written', async (context) => {
   const { cluster, members, kubernetes, config } = await startControlPlane({ names: rke2Names }, context);
