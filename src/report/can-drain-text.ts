@@ -37,7 +37,10 @@ export function formatDrainAnswers(drains: readonly DrainAssessment[], isForAll:
   ]);
   // Explains exit code 0 although the leader has no yes. It has no verdict word, because scripts can match those.
   if (isForAll && getDrainExitCode(drains, isForAll) === 0)
-    answers.push('Safe to take down one member at a time. Move the leader before you stop it.\n');
+    answers.push(
+      "The firewall and the rest of a node's boot are not checked.\n",
+      'Safe to take down one member at a time. Move the leader before you stop it.\n',
+    );
   return cleanLines(answers.join(''));
 }
 
@@ -46,7 +49,8 @@ function formatGroup(group: string, texts: readonly string[]): string {
   const label = `  ${group.padEnd(12)}`;
   const joined = wrapParagraph(texts.join('; '), label);
   if (!joined.trimEnd().includes('\n')) return joined;
-  return texts.map((text, index) => wrapParagraph(text, index === 0 ? label : ' '.repeat(label.length))).join('');
+  const lines = texts.map((text, index) => (index < texts.length - 1 ? `${text};` : text));
+  return lines.map((line, index) => wrapParagraph(line, index === 0 ? label : ' '.repeat(label.length))).join('');
 }
 
 /** Progress output while waiting for a member to become safe to stop. */

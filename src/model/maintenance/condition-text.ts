@@ -24,8 +24,9 @@ const order = { no: 0, wait: 0, unknown: 1, yes: 2, note: 3 } as const;
 function describeResult(row: CheckedCondition, result: GateResult): string {
   if (result.answer === 'yes') return result.reason;
   if (result.answer === 'note') return result.listed ?? result.reason;
-  const text = result.brief ?? result.reason;
-  if (row.ignored.includes(result)) return `ignored (${row.id}): ${text}`;
+  // The brief form of a pending result is a progress message.
+  const text = result.answer === 'unknown' && result.isTransient ? result.reason : (result.brief ?? result.reason);
+  if (row.ignored.some(({ reason }) => reason === result.reason)) return `ignored (${row.id}): ${text}`;
   return `${result.answer === 'unknown' ? 'not checked' : 'refused'}: ${text}`;
 }
 

@@ -56,6 +56,12 @@ describe('check --can-drain', () => {
     expect(stdout).toMatch(/: NO, 1 healthy voter of 3 would remain, 2 needed: \S+ is unreachable/);
   });
 
+  test('--ignore does not accept the loss of quorum', async () => {
+    const { code, stdout } = await runCanDrain('all', memberDownSecond, '--ignore', 'latency,files', '--ignore=unit');
+    expect([code, stdout.includes('--ignore')]).toEqual([1, false]);
+    expect(await runCanDrain('all', memberDownSecond, '--ignore', 'voters')).toMatchObject({ code: 2 });
+  });
+
   test('lists the member names for an unknown name', async () => {
     const { code, stdout, stderr } = await runCanDrain('cp-9', healthySecond);
     expect({ code, stdout, stderr }).toEqual({

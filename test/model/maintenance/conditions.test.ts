@@ -92,8 +92,8 @@ test('with all evidence, only the rest of the boot is not checked', () => {
     "c: YES, 2 healthy voters of 3 would remain, 2 needed
       etcd        a and b have just served a read and stored a write
       Kubernetes  2 API servers would remain; no other node is cordoned
-      next start  etcd runs from /etc/etcd.yaml, and none of its files has changed
-                  etcd.service starts at boot
+      next start  etcd runs from /etc/etcd.yaml, and none of its files has changed;
+                  etcd.service starts at boot;
                   the firewall and the rest of the boot are not checked
     "
   `);
@@ -139,7 +139,8 @@ test.each<[IgnorableReason, Edit[], Cluster]>([
   expect(formatDrainAnswers([askAboutC(edits, cluster, others)], false)).toContain(`add --ignore ${reason}\n`);
   const drain = askAboutC(edits, cluster, [reason]);
   expect(toGateJson(drain)).toMatchObject({ answer: 'yes', ignored: [{ id: reason }] });
-  expect(formatDrainAnswers([drain], false)).toContain(`ignored (${reason}): `);
+  // Reports get a copy with shortened names.
+  expect(formatDrainAnswers([JSON.parse(JSON.stringify(drain))], false)).toContain(`ignored (${reason}): `);
 });
 
 const holdLock: Edit = (sample) => ({
