@@ -166,11 +166,8 @@ export function addUnchecked(message: Message, drains: readonly DrainAssessment[
   const units = subjects.filter((subject) => subject.endsWith('.service'));
   const ending = `${capitalize(joinNames(subjects), units)} not checked.`;
   // A form that ends with a command is a step before the approval, and has to be easy to copy.
-  const append = (form: string, sentence: string) => (form.endsWith('.') ? `${form} ${sentence}` : form);
-  const forms = listForms(message);
-  const [text = '', ...shorter] = forms.map((form) => append(form, ending));
-  const shortest = subjects.length > 1 ? [append(forms.at(-1) ?? '', 'Not all checked.')] : [];
-  return { text, shorter: [...shorter, ...shortest] };
+  const [text = '', ...shorter] = listForms(message).map((form) => (form.endsWith('.') ? `${form} ${ending}` : form));
+  return { text, shorter };
 }
 
 /** Puts the answer that names the worst voter first, and keeps the order of the others. */
