@@ -102,6 +102,7 @@ test.each(['3.4', '3.5'] as const)(
     await api.grantRole('monitor', 'nodes');
     expect(findSampledNode(await createSampler(connection).next(), 'cp-1')).toEqual({
       name: 'cp-1',
+      addresses: ['192.0.2.2'],
       cordoned: false,
       ready: true,
     });

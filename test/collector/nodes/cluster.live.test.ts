@@ -18,7 +18,13 @@ test('the first sample includes nodes, and the one that shows a member down incl
   await kubernetes.renewLease('cp-2', 1_790_000_000_123);
   const leader = await waitForLeader(cluster);
   const before = await leader.api.status();
-  const expected = { name: 'cp-2', cordoned: false, ready: true, kubeletAt: 1_790_000_000_123 };
+  const expected = {
+    name: 'cp-2',
+    addresses: ['192.0.2.2'],
+    cordoned: false,
+    ready: true,
+    kubeletAt: 1_790_000_000_123,
+  };
   expect(findSampledNode(await createSampler(toLabConnection(cluster), { statusOnly: true }).next(), 'cp-2')).toEqual(
     expected,
   );
