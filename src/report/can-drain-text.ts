@@ -1,6 +1,6 @@
 import type { Step } from '../model/core/step.ts';
 import { answerLabels, type DrainAssessment, getDrainExitCode } from '../model/maintenance/can-drain.ts';
-import { describeWayThrough, summarizeConditions } from '../model/maintenance/condition-text.ts';
+import { suggestIgnoreFlag, summarizeConditions } from '../model/maintenance/condition-text.ts';
 import { explainDenial, listAuthErrors } from '../model/sample/connection-errors.ts';
 import { formatCause } from '../model/view/cause.ts';
 import { explainFailedSetup } from '../model/view/failed-discovery.ts';
@@ -33,7 +33,7 @@ export function formatDrainAnswers(drains: readonly DrainAssessment[], isForAll:
     ),
     ...(isForAll ? [] : summarizeConditions(conditions)).map(([group, texts]) => formatGroup(group, texts)),
     formatPrerequisites(first),
-    ignorable.length > 0 ? wrapParagraph(describeWayThrough(ignorable), '  or:    ') : '',
+    ignorable.length > 0 ? wrapParagraph(suggestIgnoreFlag(ignorable), '  or:    ') : '',
   ]);
   // Explains exit code 0 although the leader has no yes. It has no verdict word, because scripts can match those.
   if (isForAll && getDrainExitCode(drains, isForAll) === 0)
@@ -61,7 +61,7 @@ export function formatDrainProgress(drain: DrainAssessment): PrintableText {
   return cleanLines(
     [
       clean(
-        `${label}: ${answerLabels[answer]}, ${brief}${remaining}${ignorable.length > 0 ? `; ${describeWayThrough(ignorable)}` : ''}`,
+        `${label}: ${answerLabels[answer]}, ${brief}${remaining}${ignorable.length > 0 ? `; ${suggestIgnoreFlag(ignorable)}` : ''}`,
       ),
       '\n',
       steps,

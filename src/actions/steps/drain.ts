@@ -3,7 +3,7 @@ import type { WaitUntilSafeStep } from '../../model/actions/plan.ts';
 import { formatStep, isPresent } from '../../model/core/step.ts';
 import { timings } from '../../model/core/timings.ts';
 import { answerLabels, assessDrain, type DrainAssessment } from '../../model/maintenance/can-drain.ts';
-import { describeWayThrough } from '../../model/maintenance/condition-text.ts';
+import { suggestIgnoreFlag } from '../../model/maintenance/condition-text.ts';
 import { describeUnseenLinks } from '../../model/maintenance/peer-links.ts';
 import { getLinkDetectionSeconds } from '../../model/metrics/silent-links.ts';
 import { hasIssue } from '../../model/view/member-state.ts';
@@ -165,7 +165,7 @@ function refuseDrain(drain: DrainAssessment, { members }: ClusterView, context: 
     return { isApproved: false, id: 'leader', text, isTransient: false };
   }
   const lock = blockers.find(({ id }) => id === 'lock');
-  const advice = [lock && formatStep(lock.remedy), ignorable.length > 0 && describeWayThrough(ignorable)];
+  const advice = [lock && formatStep(lock.remedy), ignorable.length > 0 && suggestIgnoreFlag(ignorable)];
   const text = [...reasons, ...advice.filter(isPresent)].join('; ');
   // The transfer itself can have cut a voter off, and must then be undone soon.
   const isTransient = drain.isTransient && !(hasMovedLeader(context) && members.some(hasLostLeader));

@@ -61,7 +61,7 @@ export function findLaunchChanges(query: ChangeQuery): LaunchChanges {
   };
 }
 
-/** A directory stands for a file that was removed from it. */
+/** A changed directory indicates a removed file, so it is omitted if one of its files is listed. */
 const omitParents = (paths: readonly string[]): readonly string[] =>
   paths.filter((path) => !paths.some((other) => dirname(other) === path));
 

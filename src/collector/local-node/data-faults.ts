@@ -36,7 +36,7 @@ export function findDataFaults(context: StartContext): readonly StartFault[] {
   ].filter(isPresent);
 }
 
-/** Nothing but its volumes outlasts the container of a pod. RKE2's config does not show that it is for a pod. */
+/** Only volumes survive a restart of a pod's container. RKE2's config does not show that it is for a pod. */
 function lacksVolume({ host, launch }: StartContext): boolean {
   const { image, settings, sources } = launch.server;
   const { 'data-dir': dataDir = '' } = settings;

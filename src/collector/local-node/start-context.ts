@@ -38,18 +38,18 @@ export type RunningEtcd = {
   readonly isWorking: boolean;
 };
 
-/** The files that have changed since they were last read, by who reads them. */
+/** The files that have changed since they were last read, grouped by their reader. */
 export type LaunchChanges = {
   readonly settings: readonly string[];
   readonly tls: readonly string[];
   /** The units and configs of the kubelet, RKE2, K3s or k0s. */
   readonly supervisor: readonly string[];
-  /** Something has changed that is no edit by a user, such as a generated config or the directory of a symlink. */
+  /** These also count changes that the lists omit, such as a generated config or the directory of a symlink. */
   readonly hasNewSettings: boolean;
   readonly hasNewTls: boolean;
 };
 
-/** A working etcd that started from these very settings outweighs any rule about them. */
+/** A working etcd that started from the same settings overrides any rule about them. */
 export const areSettingsProven = ({ process, changes }: StartContext): boolean =>
   process?.isWorking === true && !changes.hasNewSettings;
 

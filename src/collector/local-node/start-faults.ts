@@ -115,7 +115,7 @@ function findSettingFaults({ host, launch, version, process }: StartContext): re
 const filterSettings = (settings: Readonly<Record<string, string>>, test: (name: string, value: string) => boolean) =>
   Object.fromEntries(Object.entries(settings).filter(([name, value]) => test(name, value)));
 
-/** Lays the settings that a distribution will generate over those of its last start, and applies the rules to both. */
+/** Merges the settings that a distribution will generate into those of its last start, and checks the result. */
 function findPendingFaults(context: StartContext): readonly StartFault[] {
   const { host, launch, version, process, changes } = context;
   const config = process?.isWorking && changes.supervisor.length === 0 ? undefined : readSupervisorConfig(host, launch);

@@ -1,6 +1,6 @@
 import { formatStep, type Step } from '../core/step.ts';
 import { answerLabels, assessDrains, type DrainAssessment } from '../maintenance/can-drain.ts';
-import { describeWayThrough } from '../maintenance/condition-text.ts';
+import { suggestIgnoreFlag } from '../maintenance/condition-text.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { type ActionPlan, confirmMember, type NoPlan, type PlanStep, refuseAction } from './plan.ts';
 import { toNamedMember } from './preconditions.ts';
@@ -17,7 +17,7 @@ export function planDrainReady(
 ): ActionPlan | NoPlan {
   const drain = assessDrains(view).find(({ memberId }) => memberId === member.id);
   if (drain === undefined) return { kind: 'unknown', reason: 'all members are unreachable' };
-  const [reason, advice] = [drain.reasons.join('; '), addWayThrough(drain)];
+  const [reason, advice] = [drain.reasons.join('; '), buildAdvice(drain)];
   if (drain.answer === 'unknown' && !drain.isTransient) return { kind: 'unknown', reason, advice };
   const isSafe = drain.answer === 'yes' || drain.answer === 'after';
   if (!isSafe && !drain.isTransient) return refuseAction(`${answerLabels[drain.answer]}, ${reason}`, advice);
@@ -40,9 +40,9 @@ export function planDrainReady(
   };
 }
 
-function addWayThrough({ first: [step], ignorable }: DrainAssessment): Step | undefined {
+function buildAdvice({ first: [step], ignorable }: DrainAssessment): Step | undefined {
   if (step === undefined || ignorable.length === 0) return step;
-  return `${formatStep(step)}; or, ${describeWayThrough(ignorable)}`;
+  return `${formatStep(step)}; or, ${suggestIgnoreFlag(ignorable)}`;
 }
 
 /** Every voter reached the old leader, and possibly one does not reach the new leader. */

@@ -30,7 +30,7 @@ function describeResult(row: CheckedCondition, result: GateResult): string {
   return `${result.answer === 'unknown' ? 'not checked' : 'refused'}: ${text}`;
 }
 
-export const describeWayThrough = (reasons: readonly IgnorableReason[]): string =>
+export const suggestIgnoreFlag = (reasons: readonly IgnorableReason[]): string =>
   `to accept this risk, add --ignore ${reasons.join()}`;
 
 /** The conditions that the user has accepted with `--ignore`, for JSON. */

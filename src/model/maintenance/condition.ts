@@ -13,8 +13,8 @@ export type DrainContext = {
 
 /** One condition of the drain gate. The absence of an objection proves nothing, so `prove` needs its own evidence. */
 export type ConditionRules = {
-  readonly object: (context: DrainContext) => readonly Optional<Caveat | Refusal>[];
-  /** Runs if nothing objects. Without evidence, it returns a caveat, or a refusal if the gate cannot do without. */
+  readonly findObjections: (context: DrainContext) => readonly Optional<Caveat | Refusal>[];
+  /** Runs if nothing objects. Without evidence, it returns a caveat, or a refusal if the proof is required. */
   readonly prove: (context: DrainContext) => GateResult;
 };
 

@@ -23,16 +23,16 @@ const { routineProof, no, pending } = gateResults;
 
 const clusterRules = {
   cluster: {
-    object: (context) => listProblems(context).filter(({ id }) => !id.startsWith('lock')),
+    findObjections: (context) => listProblems(context).filter(({ id }) => !id.startsWith('lock')),
     prove: ({ facts: { leader, members }, member }) => {
       if (leader.id !== undefined && members.some(({ sample }) => sample.status))
-        return routineProof('the cluster has a leader, and no alarm or operation stands in the way');
+        return routineProof('the cluster has a leader, and no alarm or operation blocks maintenance');
       const reason = 'the leader and the alarms are not checked';
       return isVoter(member) ? pending('unproven', reason) : markUnchecked(reason, 'alarms');
     },
   },
   lock: {
-    object: (context) => [
+    findObjections: (context) => [
       ...listProblems(context).filter(({ id }) => id.startsWith('lock')),
       checkPlannedReboot(context),
     ],
@@ -75,7 +75,7 @@ export type CheckedCondition = {
   readonly id: ConditionId;
   readonly group: ConditionGroup;
   readonly status: ConditionStatus;
-  /** One proof, or else everything that stands against it. */
+  /** One proof, or else all objections. */
   readonly results: readonly GateResult[];
   /** The results that close the gate. */
   readonly blockers: readonly Refusal[];
@@ -102,12 +102,12 @@ export function checkDrainConditions(context: DrainContext): readonly CheckedCon
   return objected.map((condition) => {
     if (condition.results.length > 0) return condition;
     const result = rules[condition.id].prove(context);
-    // A missing proof is a consequence of the refusal, and no reason of its own.
+    // After a refusal, a missing proof is only a consequence, so it is not reported as another blocker.
     return conclude(context, condition, [isRefused && closesGate(result) ? markUnchecked(result.reason) : result]);
   });
 }
 
-/** The next samples resolve a pending result, and it could hide a fault that the user has not seen. */
+/** A pending result cannot be ignored, because it could hide a fault that the user has not seen. */
 export const findIgnorableReason = (id: ConditionId, { answer, isTransient }: Refusal): IgnorableReason | undefined =>
   answer === 'unknown' && isTransient ? undefined : ignorableReasons.find((reason) => reason === id);
 
@@ -135,9 +135,9 @@ function listObjections(
   const { member } = context;
   if (group !== 'next start' && obstacle !== undefined)
     return [id === (obstacle === onlyVoter ? 'voters' : 'cluster') ? obstacle : skipped];
-  const objections = rules[id].object(context).filter(isPresent);
+  const objections = rules[id].findObjections(context).filter(isPresent);
   if (group !== 'next start') return objections;
-  // A member that is down loses nothing by a restart. Beside an obstacle, only its files can explain anything.
+  // A restart cannot harm a member that is down. If there is an obstacle, only faults in its files are added.
   const canRefuse = ({ isTransient }: Refusal) =>
     !isDownAlready(member) && (obstacle === undefined || (!isTransient && member.sample.host?.startFaults?.length));
   return objections.map((result) =>

@@ -13,16 +13,17 @@ const { proof, routineProof, no, wait, unknown, pending } = gateResults;
 
 /** One node at a time: the nodes of the other voters must be uncordoned and back before a member goes down. */
 export const nodeRules = {
-  'api-servers': { object: (context) => [checkLastApiServer(context)], prove: proveApiServers },
+  'api-servers': { findObjections: (context) => [checkLastApiServer(context)], prove: proveApiServers },
   'node-readiness': {
     // A reboot can be the cure for a broken node, so two of them must not block each other.
-    object: (context) => (isBroken(context.member) || findReboot(context) ? [] : context.others.map(checkShortfall)),
+    findObjections: (context) =>
+      isBroken(context.member) || findReboot(context) ? [] : context.others.map(checkShortfall),
     prove: (context) =>
       context.others.every(({ sample, shortfall, access }) => sample.node?.ready && !shortfall && access !== 'down')
         ? routineProof('the nodes of the other voters are ready')
         : markUnchecked(context.others.some(({ sample }) => sample.node) ? notAllReady : noNodes),
   },
-  cordons: { object: checkCordons, prove: proveCordons },
+  cordons: { findObjections: checkCordons, prove: proveCordons },
 } as const satisfies Readonly<Record<string, ConditionRules>>;
 
 const notAllReady = 'not all other nodes are known to be ready';

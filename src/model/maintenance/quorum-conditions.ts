@@ -25,32 +25,32 @@ const { proof, routineProof, no, wait, unknown, pending } = gateResults;
 /** The conditions on the voters that would remain. */
 export const quorumRules = {
   voters: {
-    object: (context) => [!lacksOnlySpeed(context) && checkVoterCount(context)],
+    findObjections: (context) => [!lacksOnlySpeed(context) && checkVoterCount(context)],
     prove: (context) =>
       countResponding(context) >= context.facts.quorum.needed
         ? routineProof('enough other voters take part in raft')
         : unproven('the other voters are not measured'),
   },
   latency: {
-    object: (context) => [
+    findObjections: (context) => [
       lacksOnlySpeed(context) && checkVoterCount(withoutSlowVoters(context)),
       checkRoundTrips(context),
       checkSuspectedDisks(context) ?? checkSlowResponses(context),
     ],
     prove: proveLatency,
   },
-  'peer-links': { object: (context) => [checkPeerLinks(context)], prove: proveLinks },
+  'peer-links': { findObjections: (context) => [checkPeerLinks(context)], prove: proveLinks },
   uptime: {
-    object: (context) => [checkUptime(context)],
+    findObjections: (context) => [checkUptime(context)],
     prove: ({ facts, healthy }) =>
       healthy.filter((other) => !isRecentlyStarted(other)).length >= facts.quorum.needed
         ? routineProof('enough other voters have been up for a minute')
         : unproven('the uptime of the other voters is not checked'),
   },
-  service: { object: (context) => [checkReads(context), checkWriteEvidence(context)], prove: proveService },
+  service: { findObjections: (context) => [checkReads(context), checkWriteEvidence(context)], prove: proveService },
 } as const satisfies Readonly<Record<string, ConditionRules>>;
 
-/** The other voters without a problem, or without one that `--ignore latency` does not accept. */
+/** The other voters that have no problem. With `--ignore latency`, slow voters count too. */
 export const listHealthyVoters = ({ ignoredReasons }: Facts, others: readonly MemberView[]): readonly MemberView[] =>
   others.filter((other) => findVoterProblem(other, ignoredReasons?.includes('latency')) === undefined);
 

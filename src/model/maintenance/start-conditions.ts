@@ -13,26 +13,30 @@ const subject = 'next start';
 /** Whether the member would rejoin after a restart. Only its own host shows most of that. */
 export const startRules = {
   storage: {
-    object: ({ facts, member }) => restartRules.storage(member, facts),
+    findObjections: ({ facts, member }) => restartRules.storage(member, facts),
     prove: ({ member }) =>
       member.sample.host?.startFiles
         ? routineProof('its data is on persistent storage')
         : describeUnseen(member, 'its storage is not checked'),
   },
   files: {
-    object: ({ member }) => [checkPendingFiles([member]), ...restartRules.files(member), ...listChanges(member)],
+    findObjections: ({ member }) => [
+      checkPendingFiles([member]),
+      ...restartRules.files(member),
+      ...listChanges(member),
+    ],
     prove: proveFiles,
   },
-  unit: { object: ({ member }) => restartRules.unit(member), prove: proveUnit },
+  unit: { findObjections: ({ member }) => restartRules.unit(member), prove: proveUnit },
   'peer-certificates': {
-    object: ({ facts, member }) => [
+    findObjections: ({ facts, member }) => [
       checkPendingCertificates(facts),
       ...restartRules['peer-certificates'](member, facts),
     ],
     prove: provePeerCertificates,
   },
   boot: {
-    object: () => [],
+    findObjections: () => [],
     prove: ({ member }) => describeUnseen(member, 'the firewall and the rest of the boot are not checked'),
   },
 } as const satisfies Readonly<Record<string, ConditionRules>>;

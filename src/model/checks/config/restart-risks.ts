@@ -36,7 +36,7 @@ export const restartRules = {
 export const listRestartRisks = (member: MemberView, facts: Facts): readonly Objection[] =>
   Object.values(restartRules).flatMap((rule) => rule(member, facts));
 
-const object = (answer: StartFault['answer'], id: string, reason: string, remedy: string): Objection => ({
+const toObjection = (answer: StartFault['answer'], id: string, reason: string, remedy: string): Objection => ({
   ...{ note, no, unknown }[answer](id, reason, remedy),
   remedy,
 });
@@ -73,7 +73,7 @@ const startEffects: Readonly<Record<StartFault['effect'], string>> = {
 function checkNextStart(member: MemberView, isWanted: (effect: StartFault['effect']) => boolean): readonly Objection[] {
   const faults = member.sample.host?.startFaults?.filter(({ effect }) => isWanted(effect)) ?? [];
   return faults.map(({ effect, answer, isSilent, text, remedy }) => {
-    const objection = object(
+    const objection = toObjection(
       effect === 'peers' ? allowIfPartitioned(member, answer) : answer,
       `start-${effect}`,
       text,
@@ -85,7 +85,7 @@ function checkNextStart(member: MemberView, isWanted: (effect: StartFault['effec
   });
 }
 
-/** Test clusters use the storage without an effect on purpose, so it does not close the gate. */
+/** Entries without an `effect` do not close the gate, because test clusters use such storage on purpose. */
 const storageRisks: Readonly<Record<VolatileData['storage'], { readonly text: string; readonly effect?: string }>> = {
   deleted: {
     text: 'its data files were deleted',
@@ -117,7 +117,7 @@ function checkStorage({ sample }: MemberView, { members }: Facts): readonly Obje
       : `stop etcd, copy its data directory to a volume and start it there. If stopping removes the container, ${rebuild}`;
   const remedy = `Save a snapshot on persistent storage. Then ${fix}`;
   const { text, effect } = storageRisks[storage];
-  if (effect === undefined) return [object('note', storage, text, remedy)];
+  if (effect === undefined) return [toObjection('note', storage, text, remedy)];
   const evidence = `etcd has its files open in ${path}`;
   return [{ ...no(storage, text, remedy), warning: { check: 'restart-risk', effect, evidence, losesData: true } }];
 }
@@ -148,7 +148,7 @@ function checkOwnCertificate(member: MemberView, facts: Facts): Objection | unde
   const isRenewedAtStart = faults.every(({ isExpired }) => isExpired) && renewingIssuers.test(issuer);
   const answer = isRenewedAtStart ? 'note' : allowIfPartitioned(member, 'no');
   const { text, remedy } = describeCertificateFaults(faults);
-  return { ...object(answer, 'peer-certificate', text, remedy), warning: { check: 'peer-certificate' } };
+  return { ...toObjection(answer, 'peer-certificate', text, remedy), warning: { check: 'peer-certificate' } };
 }
 
 /** Both ends verify a new connection, and any voter can be the leader by the time the member is back. */
@@ -160,12 +160,17 @@ function checkPeersCertificates(member: MemberView, facts: Facts): Objection | u
   if (invalid.length > 0) {
     const certificates = `the peer ${plural(invalid, 'certificate')} of ${joinLabels(invalid)}`;
     const remedy = `Renew ${certificates} (see etcdoc check)`;
-    return object(allowIfPartitioned(member, 'no'), 'certificates-of-peers', `it would reject ${certificates}`, remedy);
+    return toObjection(
+      allowIfPartitioned(member, 'no'),
+      'certificates-of-peers',
+      `it would reject ${certificates}`,
+      remedy,
+    );
   }
   const untrusted = peers.filter((peer) => rejectsIssuer(member.sample, peer.sample));
   // With a new CA file, the restart fixes the problem.
   if (untrusted.length === 0 || listCaFiles(member).some((file) => isPeerCa(file) && file.change)) return undefined;
-  return object(
+  return toObjection(
     allowIfPartitioned(member, 'unknown'),
     'untrusted-peers',
     `it does not trust the peer CA of ${joinLabels(untrusted)}`,
@@ -186,7 +191,7 @@ function checkCaFiles(member: MemberView, { at, quorum }: Facts): Objection | un
     const remedy = `Renew the CA on all members, then restart them all. Expect a short loss of quorum. ${rotateCaAdvice}`;
     const effect = 'Open peer connections keep working, but new ones fail.';
     const warning = { check, effect, evidence: `every certificate in ${peerCa.path} has expired` } as const;
-    return { ...object(allowIfPartitioned(member, 'no'), 'peer-ca-expired', text, remedy), warning };
+    return { ...toObjection(allowIfPartitioned(member, 'no'), 'peer-ca-expired', text, remedy), warning };
   }
   const changed = [peerCa, files.find((file) => !isPeerCa(file))].find((file) => file?.change);
   if (changed === undefined) return undefined;
@@ -202,14 +207,14 @@ function describeCaChange(member: MemberView, { path }: CaFile, peerCa: CaFile |
     return unknown('ca-edited', text, `If you edited the file, restore it. ${rotateCaAdvice}`);
   // A CA that was renewed with the same key is harmless, but the old key is not known.
   if (peerCa?.change === 'replaced')
-    return object(
+    return toObjection(
       allowIfPartitioned(member, 'unknown'),
       'peer-ca-replaced',
       'its peer CA was replaced after etcd started',
       'Put both CAs in the file and keep the old peer certificates. Restart the members one at a time, then switch the certificates',
     );
   const remedy = 'Restart the members one at a time. Keep the old CA in the file while certificates from it are in use';
-  return object('note', 'ca-changed', text, remedy);
+  return toObjection('note', 'ca-changed', text, remedy);
 }
 
 const needsHost = "needs etcdoc on the member's host, with access to the etcd process";
