@@ -77,7 +77,7 @@ test('help config names every setting, metric and check, and its example is vali
   const keys = Object.values(allSettings).map(({ config }) => config.split('.')[1]);
   expect(page.split(/[\s,.]+/)).toEqual(expect.arrayContaining([...keys, ...metricIds, ...checkIds]));
   const [, example = ''] = /^Examples:\n(.*?)\n\n/ms.exec(page) ?? [];
-  expect(parseConfig(example, 'example').thresholds?.metrics).toEqual({ walFsyncP99: { warning: 0.02, critical: 1 } });
+  expect(parseConfig(example, 'example').thresholds).toMatchObject({ accept_modest_disks: true });
 });
 
 test('every shipped alert has a help page', async () => {

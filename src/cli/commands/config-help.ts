@@ -27,19 +27,18 @@ export function formatConfigHelp(columns: number): string {
     details: `etcdoc reads the file that --config or ETCDOC_CONFIG names, or else ${files.join(' or ')}. A flag overrides a variable, which overrides the file.`,
     examples: [
       [
-        'Set the cluster, change a threshold, delay one alert and disable another',
-        'etcd:',
-        '  endpoints: https://10.0.0.11:2379',
+        'Accept disks that have always been modest, delay one alert and disable another',
         'thresholds:',
-        '  metrics:',
-        '    walFsyncP99: { warning: 20ms, critical: 1s }',
+        '  accept_modest_disks: true',
         '  checks:',
         '    member-down: { for: 5m }',
         '    learner: false',
       ],
+      ['Set the cluster', 'etcd:', '  endpoints: https://10.0.0.11:2379'],
     ],
     lists: [...listSettings(), ...listThresholds(), customMetricKeys, ['view:', viewKeys.map(describeViewKey)]],
     notes: [
+      'Your own warning threshold for a latency applies to every window, whatever is usual. Do not raise it to accept modest disks.',
       'A threshold without a unit is in seconds, bytes or a ratio of 1. K, M and G after a size are powers of 1024, as etcdoc prints them, and KB, MB and GB are powers of 1000.',
       `These checks have no thresholds, and take only false or for: ${checks.flatMap(({ id }) => (findCheckUnit(id) ? [] : id)).join(', ')}.`,
     ],
@@ -81,6 +80,7 @@ function listThresholds(): HelpList[] {
     return [[id, metric === undefined ? describeThreshold(title, unit, levels) : `same as the metric ${metric}`]];
   });
   return [
+    ['thresholds:', [['accept_modest_disks', 'no notice about usual disk latency; a change still alerts']]],
     ['thresholds.metrics (each takes warning, critical and for):', metrics],
     ['thresholds.checks (each takes the same, or false):', ownChecks],
   ];

@@ -79,6 +79,7 @@ const legacyShape = Object.fromEntries(
 const thresholdsSchema = (customMetrics: readonly CustomMetricRef[]) =>
   z.strictObject({
     ...legacyShape,
+    accept_modest_disks: z.boolean().optional(),
     metrics: z
       .strictObject({
         ...optionalEach<string, LevelsSchema>(metricIds, (id) =>

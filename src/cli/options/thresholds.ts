@@ -45,6 +45,7 @@ export function readThresholds(env: Environment, config: Config | undefined): Th
     for (const check of listMetricChecks(id)) waits[check] = seconds;
   }
   const thresholds = { metrics, checks: dropEmpty(checks), alertDelays: dropEmpty(waits), customMetrics };
+  if (config?.thresholds?.accept_modest_disks) return { ...thresholds, acceptsModestDisks: true };
   return Object.values(thresholds).some((part) => dropEmpty(part)) ? thresholds : undefined;
 }
 

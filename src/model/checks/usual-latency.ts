@@ -4,6 +4,7 @@ import { isBreached } from '../core/severity.ts';
 import { establishedSeconds } from '../metrics/latency/allowance.ts';
 import type { StandingExcess } from '../metrics/latency/judgment.ts';
 import { type MetricId, metricRegistry } from '../metrics/registry.ts';
+import { hasCustomWarning, type Thresholds } from '../metrics/thresholds.ts';
 import type { Facts } from '../view/facts.ts';
 import type { MemberView } from '../view/view.ts';
 import type { CheckFinding } from './check.ts';
@@ -12,7 +13,12 @@ import type { CheckFinding } from './check.ts';
  * Reports the members whose usual latency is above the default warning threshold. The finding is about the cluster, so
  * that a member that becomes slow still raises an alert of its own.
  */
-export function reportUsualLatency(metric: MetricId, { members, at }: Facts): CheckFinding | [] {
+export function reportUsualLatency(
+  metric: MetricId,
+  { members, at }: Facts,
+  config: Thresholds | undefined,
+): CheckFinding | [] {
+  if (hasCustomWarning(config, metric) || (config?.acceptsModestDisks && metric !== 'peerRttP99')) return [];
   const affected = members.flatMap((member) => {
     const excess = metric === 'peerRttP99' ? findDistantLink(member) : findExcess(member, metric, at);
     return excess ? { ...excess, label: member.label } : [];
@@ -34,13 +40,15 @@ export function reportUsualLatency(metric: MetricId, { members, at }: Facts): Ch
       remedy: `${check?.remedy} This is not urgent, because the value has not changed.`,
     };
   const disks = isAll ? 'all disks' : `the ${plural(affected, 'disk')} of ${joinLabels(affected)}`;
-  const predicate = `${plural(affected, 'misses', 'miss')} etcd's guideline: ${figure} ${since}`;
+  const usual = `${shortTitle} is usually ${affected.length > 1 ? 'up to ' : ''}${formatValue(value, unit)}`;
+  const predicate = `${plural(affected, 'misses', 'miss')} etcd's guideline of ${formatValue(threshold, unit)}: ${usual}`;
   const brief = plural(affected, 'modest disk');
   return {
     ...base,
     text: `${disks} ${predicate}`,
-    shorter: [`${plural(affected, '# disk')} ${predicate}`, `${brief}: ${figure}`, brief],
-    remedy: 'This is not urgent, but give etcd a faster or dedicated disk before the load grows.',
+    shorter: [`${plural(affected, '# disk')} ${predicate}`, `${brief}: ${usual}`, brief],
+    remedy:
+      'Give etcd a faster or dedicated disk before the load grows, or set thresholds.accept_modest_disks in the config file.',
   };
 }
 

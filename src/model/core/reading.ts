@@ -39,8 +39,13 @@ export type Reading = {
   readonly slow?: { readonly count: number; readonly needed: number; readonly isExact: boolean } | undefined;
   /** For a latency above its default threshold: the member's usual value. */
   readonly usual?: number | undefined;
+  /** For a disk that is not slow: the p99 to display, which rests on more operations than the window has. */
+  readonly steady?: number | undefined;
   /** For a slow disk: its median now, and its usual one. */
   readonly median?: { readonly value: number; readonly usual: number } | undefined;
   /** The time actually covered, which is less than the window while the history is short. */
   readonly windowSeconds?: number | undefined;
 };
+
+/** The value for people to read. Programs get `value`. */
+export const getShownValue = ({ steady, value }: Reading): number | undefined => steady ?? value;

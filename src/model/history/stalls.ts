@@ -1,3 +1,4 @@
+import { hasSlowScrape } from '../sample/access.ts';
 import type { LoggedStall } from '../sample/auto-diagnostics.ts';
 import { lookBackSeconds } from '../sample/past-sample.ts';
 import type { MemberSample } from '../sample/sample.ts';
@@ -86,4 +87,14 @@ export function followsStarvation(moment: Moment, id: string): boolean {
     const countLong = (at: Moment) => countStalls(at.member(id), family, longStallSeconds)?.count;
     return countLong(before) === countLong(moment);
   });
+}
+
+/** Whether this is a member's first prompt page after a run of late ones. A page needs CPU time, but no disk. */
+export function endsLatePages(moment: Moment, id: string): boolean {
+  const isLate = (past: Moment) => {
+    const member = past.member(id);
+    return member !== undefined && hasSlowScrape(member);
+  };
+  const { previous } = moment;
+  return previous !== undefined && isLate(previous) && !isLate(moment) && previous.past(longStallSeconds).every(isLate);
 }

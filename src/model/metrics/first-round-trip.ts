@@ -8,15 +8,16 @@ import { computeQuantile, countAbove } from './quantile.ts';
 export const roundTripFamily = 'etcd_network_peer_round_trip_time_seconds';
 
 /** The RTT of a link since the member's start, in seconds. */
-export type TotalRoundTrip = { readonly mean: number; readonly p90: number; readonly observations: number };
+export type TotalRoundTrip = Readonly<Record<'mean' | 'p90' | 'sum' | 'observations', number>>;
 
 export function readTotalRoundTrip({ metrics }: MemberSample, To: string): TotalRoundTrip | undefined {
   const buckets = readBuckets(metrics, To);
   const [median, p90] = [0.5, 0.9].map((q) => buckets && computeQuantile(buckets, q));
   if (!metrics || !median || !p90) return undefined;
-  const mean = (sumSeries(metrics.set, toSumFamily(roundTripFamily), { To }) ?? 0) / p90.observations;
+  const { observations } = p90;
+  const sum = sumSeries(metrics.set, toSumFamily(roundTripFamily), { To }) ?? 0;
   // After an outage, etcd records RTTs as long as the outage.
-  return { mean: Math.min(mean, median.bucket[1]), p90: p90.value, observations: p90.observations };
+  return { mean: Math.min(sum / observations, median.bucket[1]), p90: p90.value, sum, observations };
 }
 
 function readBuckets(page: MemberSample['metrics'], To: string) {

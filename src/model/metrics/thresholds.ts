@@ -15,6 +15,8 @@ export type Thresholds = {
   readonly checks?: Readonly<Partial<Record<CheckId, false | CheckThresholds>>> | undefined;
   readonly alertDelays?: AlertDelays | undefined;
   readonly customMetrics?: CustomMetrics | undefined;
+  /** Disks that are as usual get no notice, nor do the slow requests that they cause. */
+  readonly acceptsModestDisks?: boolean | undefined;
 };
 
 /** How many seconds a finding must last before it becomes an alert. */

@@ -1,11 +1,12 @@
 import { dropOldestEntries } from '../../util/collections.ts';
+import type { BucketIncrease } from '../history/increase.ts';
 import type { Moment } from '../history/moment.ts';
 import { findOlderPage, getPageSpanBetween } from '../history/page-span.ts';
 import { getPast } from '../history/past/past.ts';
 import { hasResponded, isStatusDenied } from '../sample/access.ts';
 import { type AnyMetricId, type CustomMetrics, getMetric } from './custom-metrics.ts';
 import { evaluateQuery } from './evaluate-query.ts';
-import { createMetricContext } from './evaluation.ts';
+import { createMetricContext, type Evaluation } from './evaluation.ts';
 import { listSubqueries, type MetricQuery } from './query.ts';
 
 /** One value per chart column of `secondsPerColumn`, oldest first; undefined is drawn as a gap. */
@@ -15,6 +16,8 @@ export type Trend = {
   readonly values: readonly (number | undefined)[];
   /** For each column, whether a poll of the member failed in it (drawn as x). */
   readonly failed: readonly boolean[];
+  /** For a quantile: the histogram of each column. */
+  readonly histograms?: readonly (BucketIncrease | undefined)[] | undefined;
 };
 
 export type TrendRequest = {
@@ -28,7 +31,7 @@ export type TrendRequest = {
   readonly isClosed?: boolean | undefined;
 };
 
-type Column = { readonly value?: number | undefined; readonly failed: boolean };
+type Column = Pick<Evaluation, 'value' | 'buckets'> & { readonly failed: boolean };
 
 /** A column that can no longer change, with the number of its first sample. */
 type FinalColumn = Column & { readonly start: number };
@@ -72,7 +75,12 @@ export function createTrends(customMetrics?: CustomMetrics) {
     const { finalColumns, closed } = cache;
     if (request.isClosed && closed?.startAt === startAt && closed.values.length === columns) return closed;
     const computed = computeColumns(request, query, moment, windowSeconds, finalColumns);
-    const trend = { startAt, values: computed.map(({ value }) => value), failed: computed.map(({ failed }) => failed) };
+    const trend = {
+      startAt,
+      values: computed.map(({ value }) => value),
+      failed: computed.map(({ failed }) => failed),
+      ...(query.kind === 'quantile' && { histograms: computed.map(({ buckets }) => buckets) }),
+    };
     if (request.isClosed) cache.closed = trend;
     return trend;
   };
@@ -97,9 +105,9 @@ function computeColumns(
     if (column === undefined) {
       const moments = listMoments(index * width, end, moment);
       const start = moments[0]?.sampleNumber ?? end + 1;
-      const { value, failed } = computeColumn(query, { memberId, moments, windowSeconds });
+      const { value, buckets, failed } = computeColumn(query, { memberId, moments, windowSeconds });
       const span = { from: index * width, to: (index + 1) * width };
-      column = { value: value ?? clock?.measureRates(span)?.writes, failed, start };
+      column = { value: value ?? clock?.measureRates(span)?.writes, buckets, failed, start };
       if (index < current) cache.set(index, column);
     }
     computed.push(column);
@@ -126,14 +134,13 @@ function computeColumn(query: MetricQuery, span: ColumnSpan): Column {
     // Without a member list, the API has never been reachable, so its error says nothing about this poll.
     return (member.statusError !== undefined && moment.sample.clusterId !== undefined) || !hasResponded(member);
   });
-  const value = isWindowed(query)
-    ? (evaluateColumn(query, span) ?? evaluateByStatus(query, span))
-    : evaluateMax(query, span);
-  return { value, failed };
+  if (!isWindowed(query)) return { value: evaluateMax(query, span), failed };
+  const { value = evaluateByStatus(query, span), buckets } = evaluateColumn(query, span) ?? {};
+  return { value, buckets, failed };
 }
 
 /** Evaluates a counter or histogram from the last page before the column (or its first page) to its last page. */
-function evaluateColumn(query: MetricQuery, { memberId, moments }: ColumnSpan): number | undefined {
+function evaluateColumn(query: MetricQuery, { memberId, moments }: ColumnSpan): Evaluation | undefined {
   const hasPage = (moment: Moment) => moment.member(memberId)?.metrics !== undefined;
   const last = moments.findLast(hasPage);
   const member = last?.member(memberId);
@@ -142,7 +149,7 @@ function evaluateColumn(query: MetricQuery, { memberId, moments }: ColumnSpan): 
   const first = findOlderPage([moments[0]?.previous, ...moments].find(isUsable) ?? last, last, memberId);
   if (first === last) return undefined;
   const span = getPageSpanBetween(first, last, memberId);
-  return evaluateQuery(query, { moment: last, member, pageSpan: () => span }).value;
+  return evaluateQuery(query, { moment: last, member, pageSpan: () => span });
 }
 
 /** The fallback for members without metrics. */

@@ -5,7 +5,7 @@ import { getMetric, listCustomMetricIds, type Readings } from '../metrics/custom
 import { evaluateRoundTrip } from '../metrics/evaluate-round-trip.ts';
 import type { MetricContext } from '../metrics/evaluation.ts';
 import { readLatency } from '../metrics/latency/read-latency.ts';
-import { judgeRoundTrip } from '../metrics/latency/round-trips.ts';
+import { judgeRoundTrip, measureDistances } from '../metrics/latency/round-trips.ts';
 import type { ClusterLatency } from '../metrics/latency/tracker.ts';
 import { readMetric, withLevel } from '../metrics/read-metric.ts';
 import { type MetricId, metricIds, metricRegistry } from '../metrics/registry.ts';
@@ -84,17 +84,19 @@ function readLinks(context: MetricContext, options: ReadingOptions): Pick<Member
     if (id === member.id) continue;
     const evaluation = evaluateRoundTrip(id, context);
     const plain = withLevel(evaluation, metricRegistry.peerRttP99.levels);
-    const judged = judgeRoundTrip(plain, latency?.get(member.id)?.links.get(id), findFastestLink(latency));
+    const judged = plain.level === 'ok' || latency === undefined ? plain : judgeLink(plain, id, context, latency);
     links.push(judged);
     rtt[id] = applyConfig('peerRttP99', judged, () => withLevel(evaluation, getLevels('peerRttP99')), options);
   }
   return { rtt, links };
 }
 
-/** The lowest usual p90 of all links. */
-const findFastestLink = memoizeRecent((latency: ClusterLatency | undefined): number =>
-  Math.min(...[...(latency?.values() ?? [])].flatMap(({ links }) => [...links.values()].map(({ p90 }) => p90))),
-);
+function judgeLink(reading: Reading, peerId: string, { member }: MetricContext, latency: ClusterLatency): Reading {
+  const link = latency.get(member.id)?.links.get(peerId);
+  if (link === undefined || reading.value === undefined) return reading;
+  const { fastest, distantLeaderId } = measureDistances(latency, member.status?.leaderId);
+  return judgeRoundTrip(reading, link, fastest, distantLeaderId === member.id || distantLeaderId === peerId);
+}
 
 const compareWorstFirst = (a: Reading, b: Reading): number =>
   levelRank[b.level] - levelRank[a.level] || (b.value ?? 0) - (a.value ?? 0);

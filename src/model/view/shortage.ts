@@ -4,6 +4,7 @@ import type { ColumnDefinition, Moment } from '../history/moment.ts';
 import type { Readings } from '../metrics/custom-metrics.ts';
 import { evaluateHostRate, evaluateQuery } from '../metrics/evaluate-query.ts';
 import { createMetricContext } from '../metrics/evaluation.ts';
+import { usualFactor } from '../metrics/latency/allowance.ts';
 import { type MetricQuery, quantile, rate } from '../metrics/query.ts';
 import { metricRegistry } from '../metrics/registry.ts';
 import {
@@ -63,16 +64,23 @@ function detectThrottling(moment: Moment, member: ShortageSubject): Shortage | u
       ...(wait === undefined ? [] : [`it waits ${formatSeconds(wait)} for a CPU each time it is runnable`]),
     ],
     // The p99 of a slow period is its longest pause, which heavy throttling can stretch to many CFS periods.
-    explainsDiskLatency: canExplainDiskLatency(member, wait ?? 0, heavy && member.readings.walFsyncP99.median?.value),
+    explainsDiskLatency: canExplainDiskLatency(member, wait ?? 0, heavy !== undefined),
     isMild: heavy === undefined,
     isConclusive: heavy !== undefined,
   };
 }
 
-/** Whether this run-queue wait per timeslice explains the disk latency that etcd reports. */
-const canExplainDiskLatency = ({ readings }: ShortageSubject, waitSeconds: number, fsyncSeconds?: number): boolean =>
-  (fsyncSeconds ?? readings.walFsyncP99.value ?? 0) <= Math.max(fastFsyncSeconds, waitSeconds * p99WaitFactor) &&
-  (readings.hostDiskWaitSeconds.value ?? 0) < fastFsyncSeconds;
+/**
+ * Whether this run-queue wait per timeslice explains the fsync latency that etcd reports. A disk that is as usual needs
+ * no explanation, however long its tail is.
+ */
+function canExplainDiskLatency({ readings }: ShortageSubject, waitSeconds: number, usesMedian = false): boolean {
+  const { level, median, value = 0, usual = 0 } = readings.walFsyncP99;
+  const [now, before] = usesMedian && median ? [median.value, median.usual] : [value, usual];
+  const isExplained =
+    level === 'ok' || now <= Math.max(fastFsyncSeconds, usualFactor * before + waitSeconds * p99WaitFactor);
+  return isExplained && (readings.hostDiskWaitSeconds.value ?? 0) < fastFsyncSeconds;
+}
 
 /** A p99 write can wait for a CPU this many times as long as the average timeslice does. */
 const p99WaitFactor = 20;
@@ -189,7 +197,9 @@ export const isSaturated = ({ readings }: ShortageSubject): boolean =>
  * distance would delay all responses equally, and would not affect etcd's internal timings.
  */
 export function inferShortage(moment: Moment, member: ShortageSubject): Shortage | undefined {
-  const last = findSlowResponses(moment, member.id);
+  // A late page continues a starvation that timeouts have interrupted.
+  const isLate = member.sample.metrics !== undefined && hasSlowScrape(member.sample);
+  const last = findSlowResponses(moment, member.id, isLate ? responseWindowSeconds : maxPauseSeconds);
   const { statusError } = member.sample;
   // The kernel accepts connections for a process, however starved that is.
   if (last === undefined || isHostUnreachable(statusError) || isConnectionRejected(statusError)) return undefined;
@@ -239,7 +249,8 @@ const findSlowResponses = trackLatest((moment, id) => {
 });
 
 const lateHeartbeats = rate('etcd_server_heartbeat_send_failures_total');
-const medianFsync = quantile(0.5, 'etcd_disk_wal_fsync_duration_seconds');
+/** A starved process still completes many fsyncs between two waits for a CPU. */
+const quickFsync = quantile(0.25, 'etcd_disk_wal_fsync_duration_seconds');
 /** Above these values, the member's own load is the problem. */
 const maxLoad = { cores: 1, sentBytesPerSecond: 8 * 2 ** 20 };
 const slowCommitSeconds = 0.05;
@@ -251,7 +262,7 @@ function describeInternalDelays(moment: Moment, id: string): readonly string[] |
   if (scraped === undefined || member === undefined) return undefined;
   const context = createMetricContext(scraped, member, responseWindowSeconds);
   const read = (query: MetricQuery) => evaluateQuery(query, context).value;
-  const [cores, fsync] = [read(metricRegistry.cpuCores.query), read(medianFsync)];
+  const [cores, fsync] = [read(metricRegistry.cpuCores.query), read(quickFsync)];
   const isBusy = (read(metricRegistry.clientSentBytesPerSecond.query) ?? 0) >= maxLoad.sentBytesPerSecond;
   if (cores === undefined || cores >= maxLoad.cores || isBusy || (fsync ?? 0) > fastFsyncSeconds) return undefined;
   const heartbeats = read(lateHeartbeats) ?? 0;
@@ -262,7 +273,7 @@ function describeInternalDelays(moment: Moment, id: string): readonly string[] |
     applies > 0 && `${formatCount(applies)} requests per second are slow`,
     commit >= slowCommitSeconds && `commits take ${formatSeconds(commit)} (p99)`,
   ].filter(isPresent);
-  const disk = fsync === undefined ? '' : `not its disk (fsync ${formatSeconds(fsync)}), `;
+  const disk = fsync === undefined ? '' : `not its disk (many fsyncs take ${formatSeconds(fsync)}), `;
   if (delay === undefined) return undefined;
   return [`not only the network: inside etcd, ${delay}`, `${disk}not its load (${formatRatio(cores)} of a CPU)`];
 }

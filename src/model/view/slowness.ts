@@ -10,6 +10,7 @@ import { rttAssessmentSeconds } from '../metrics/evaluate-round-trip.ts';
 import { createMetricContext, type MetricContext } from '../metrics/evaluation.ts';
 import { measureQuorumWait, roundTripFamily } from '../metrics/first-round-trip.ts';
 import { establishedSeconds, usualFactor } from '../metrics/latency/allowance.ts';
+import { compareWithUsual } from '../metrics/latency/read-latency.ts';
 import { countAbove } from '../metrics/quantile.ts';
 import { withLevel } from '../metrics/read-metric.ts';
 import { type MetricId, metricRegistry } from '../metrics/registry.ts';
@@ -80,11 +81,11 @@ const minLastingRecords = 240;
 
 /** A latency endangers a quorum if it leaves little margin to the election timeout, or can be a fault in progress. */
 function isTolerable(metric: Slowness['metric'], reading: Reading, { moment, member }: MetricContext): boolean {
-  const { value = Number.POSITIVE_INFINITY, usual = 0 } = reading;
+  const { value = Number.POSITIVE_INFINITY, usual } = reading;
   const { members } = moment.sample;
   const electionMs = Math.min(...members.map(({ flags }) => flags?.electionMs ?? defaultElectionMs));
   if (value * electionMargins[metric] > electionMs / 1000) return false;
-  const isUsual = value <= usualFactor * usual;
+  const isUsual = usual !== undefined && compareWithUsual(reading, 'seconds') === undefined;
   if (metric === 'peerRttP99')
     return (
       isUsual || listPeerIds(moment, member).every((id) => countRecords(member, id, value / 2) >= minLastingRecords)

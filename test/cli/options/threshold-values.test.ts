@@ -103,3 +103,9 @@ describe('units', () => {
     ['metrics.walFsyncP99: { warning: 1s, critical: 500ms }', 'a critical threshold that triggers before the warning'],
   ])('thresholds.%s is an error', (text, error) => expect(() => read(`${custom}\nthresholds.${text}`)).toThrow(error));
 });
+
+test('accept_modest_disks sets no threshold', () => {
+  const read = (value: boolean) =>
+    readThresholds({}, parseConfig(`thresholds.accept_modest_disks: ${value}`, 'c.yaml'));
+  expect([read(true), read(false)]).toEqual([{ metrics: {}, acceptsModestDisks: true }, undefined]);
+});

@@ -393,11 +393,9 @@ describe('causes', () => {
   test('never move the leader to a slow disk, and warn that writes wait if quorum needs one', () => {
     const slow = (at: number) => ({ page: makeSlowPage(at, 0.128, 0.256) });
     const [ofLeader] = simulateView(20, (at) => ({ a: slow(at), b: slow(at), c: { page: makePage(at) } })).causes;
-    expect(toStepTexts(ofLeader?.next).join()).toContain(
-      'etcdoc move-leader c  # takes this disk out of the write path',
-    );
+    expect(toStepTexts(ofLeader?.next).join()).toContain('etcdoc move-leader c  # keeps heartbeats off a slow disk');
     const [ofFollower] = simulateView(20, (at) => ({ a: { page: makePage(at) }, b: slow(at), c: slow(at) })).causes;
-    expect(ofFollower?.effect).toBe('Reads work. Every write waits for a slow disk.');
+    expect(ofFollower?.effect).toBe('Reads and writes work, but every write is slow.');
   });
   test('account for the slow reads of that member', () => {
     const view = simulateView(20, (at) => ({

@@ -33,3 +33,11 @@ test('rescue refuses when only a larger quota can help', async () => {
   const plans = (await replay('quota-differs')).slice(-1).map((view) => planRescue(view));
   expect(plans).toMatchObject([{ reason: expect.stringContaining('smaller quota') }]);
 });
+
+test('the waits of a member at its CPU limit are not blamed on its disk, also after the limit is removed', async () => {
+  const headlines = (await replay('cpu-limit-on-field-disks')).map((view) => getDiagnosis(view).headline);
+  for (const name of ['cp-1', 'cp-2', 'cp-3'])
+    expect(headlines).toContainEqual(expect.stringMatching(new RegExp(`^${name} is (probably )?starved of CPU`)));
+  // In one sample, the member does not run at all, so the kernel counts no throttling.
+  expect(headlines.filter((headline) => /slow disk|commits slowly/.test(headline)).length).toBeLessThanOrEqual(1);
+});

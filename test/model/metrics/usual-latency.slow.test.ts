@@ -92,6 +92,29 @@ describe('what is usual does not excuse', () => {
     });
   });
 
+  test('two members that have always been far slower than the third', () => {
+    const views = watch({ disk, seconds: 100, fault: (name, _, duration) => duration + (name === 'a' ? 0 : 0.025) });
+    const stories = views.slice(3).map((view) => `${getDiagnosis(view).headline} ${getDiagnosis(view).effect}`);
+    expect(new Set(stories)).toEqual(
+      new Set(['The disks of b and c are slow. Reads and writes work, but every write is slow.']),
+    );
+  });
+
+  test.each([2, 5, 12, 20])('disks that have always been %i times slower than a shared one', (factor) => {
+    const views = watch({ disk: 'shared', seconds: 100, fault: (_, __, duration) => duration * factor });
+    const headlines = views.slice(10).map((view) => getDiagnosis(view).headline);
+    expect(new Set(headlines)).toEqual(new Set(['All 3 disks are slow.']));
+  });
+
+  test('a slow hour in the past, once etcdoc has watched the disks without it', () => {
+    const isSlow = (second: number) => second < -6400 || second > 1200;
+    const fault: FieldPlan['fault'] = (_, second, duration) =>
+      isSlow(second) && Math.abs(second) % 2 < 0.2 ? 0.2 : duration / 2;
+    const views = watch({ disk, seconds: 1320, interval: 6, fault });
+    expect(views.slice(0, 200).flatMap(listSlow)).toEqual([]);
+    expect(listSlow(last(views))).toEqual(['a', 'b', 'c']);
+  });
+
   test('a p99 that has always been critical', () => {
     const views = watch({
       disk,
@@ -143,8 +166,15 @@ test('a raised threshold removes the notice, and a critical one alone keeps it',
       .map(({ text }) => text);
   expect(listFindings({ warning: 0.4 })).toEqual([]);
   expect(listFindings({ critical: 1 })).toEqual([
-    expect.stringMatching(/^all disks miss etcd's guideline: fsync p99 1\d\d ms > 10 ms since 12:00$/),
+    expect.stringMatching(/^all disks miss etcd's guideline of 10 ms: fsync p99 is usually up to 1\d\d ms$/),
   ]);
+});
+
+test('accept_modest_disks removes the notices, and keeps the detection', () => {
+  const thresholds = { acceptsModestDisks: true };
+  const views = watch({ disk: 'shared', seconds: 100, fault: slowDownC(70) }, { thresholds });
+  expect(views.slice(0, 35).map((view) => assessCluster(view, 'warning').exitCode)).not.toContain(1);
+  expect(listStories(views.slice(40))).toEqual([blamesC]);
 });
 
 test('one faster disk does not make the others slow', () => {
@@ -189,6 +219,8 @@ describe('a peer RTT of 100 ms', () => {
   test('is a problem if it is new', () => expect(judge(false, () => true)).toMatch(/^The network .* is slow/));
   test('is calm if one member has always had it', () =>
     expect(judge(true, (...ends) => ends.includes('c'))).toBe(calm));
+  test('is a problem if the leader has always had it, because another leader would not wait', () =>
+    expect(judge(true, (...ends) => ends.includes('a'))).toBe('The network to and from a is slow. slow: a; refused: '));
   test('closes the gate if it is new for one member', () =>
     expect(judge(false, (...ends) => ends.includes('c'))).toBe(
       'The network to and from c is slow. slow: c; refused: a,b',
@@ -211,7 +243,7 @@ describe('a fault that fills half of the past of a member without peers', () => 
 
   test('is a fault after a few fsyncs, and never a modest disk', () => {
     const views = watchUntil(Infinity, 20);
-    expect(views.slice(2).every(({ members }) => members[2]?.slowness?.metric === 'walFsyncP99')).toBe(true);
+    expect(views.slice(3).every(({ members }) => members[2]?.slowness?.metric === 'walFsyncP99')).toBe(true);
     expect(views.flatMap(({ findings }) => findings.filter(({ isUsual }) => isUsual))).toEqual([]);
   });
 

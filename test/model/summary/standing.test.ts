@@ -6,7 +6,9 @@ import { dayMs } from '../../../src/util/time.ts';
 import { makeScreen } from '../../ui/make-screen.ts';
 import { type MemberPlan, makePage, type Page, sampleCluster, startTimeMs } from '../samples.ts';
 
-type Condition = (second: number) => Omit<MemberPlan, 'page'> & { readonly page?: Page };
+type Condition = (
+  second: number,
+) => Omit<MemberPlan, 'page'> & { readonly page?: Page; readonly outlivesRestart?: boolean };
 
 /** c is cordoned at second 10, down from 20 to 30, and uncordoned at 40. */
 function reboot(condition: Condition, until: number) {
@@ -15,7 +17,8 @@ function reboot(condition: Condition, until: number) {
     const { page, ...plan } = condition(second);
     const up = { ...plan, page: makePage(second, page), node: {} };
     const node = { cordoned: second >= 10 && second < 40, podsLeft: 0, hasAllPods: true, bootId: `${second >= 30}` };
-    const back = { ...up, page: makePage(second - 29, { process_start_time_seconds: startTimeMs / 1000 + 29 }) };
+    const started = { process_start_time_seconds: startTimeMs / 1000 + 29 };
+    const back = { ...up, page: makePage(second - 29, { ...(plan.outlivesRestart && page), ...started }) };
     const running = second < 20 ? up : back;
     const c: MemberPlan = second >= 20 && second < 30 ? { status: false, page: false } : running;
     monitor.push(sampleCluster(second, { a: up, b: up, c: { ...c, node } }));
@@ -40,7 +43,11 @@ describe.each<[string, Condition, RegExp]>([
     /compaction/,
   ],
   ['an earlier stall', (second) => withFsyncs({ 0.002: 9000 + 9 * second, 2.048: 0, Infinity: 1 }), /past stall/],
-  ['a modest disk', (second) => withFsyncs({ 0.008: 0, 0.016: 9000 + 9 * second, Infinity: 0 }), /etcd's guideline/],
+  [
+    'a modest disk',
+    (second) => ({ ...withFsyncs({ 0.008: 0, 0.016: 9000 + 9 * second, Infinity: 0 }), outlivesRestart: true }),
+    /etcd's guideline/,
+  ],
 ])('%s', (_, condition, row) => {
   test.each([16, 26, 100])('changes nothing above the table at second %i of a reboot, but stays visible', (second) => {
     const { screen } = reboot(condition, second);

@@ -3,6 +3,7 @@ import { getPeerHost } from '../../commands/endpoint.ts';
 import type { Reading } from '../../core/reading.ts';
 import { isBreached } from '../../core/severity.ts';
 import { onHost } from '../../core/step.ts';
+import { pickHealthySuccessor } from '../../maintenance/successor.ts';
 import { isOnThisHost } from '../../sample/access.ts';
 import type { PacketLoss } from '../../view/packet-loss.ts';
 import { countsTowardsQuorum, getBestCaseMargin } from '../../view/quorum.ts';
@@ -40,8 +41,10 @@ export const slowNetwork: CauseDefinition = {
     const members = context.view.members.filter(({ id }) => affected.has(id));
     const disk = findMaxIfHealthy(members, 'walFsyncP99');
     const isDiskSlow = getFindings(context, ['wal-fsync-p99']).some(({ subject }) => affected.has(subject));
+    const location = locateSlowLinks(context, slow, links);
+    const successor = location.about?.role === 'leader' ? pickHealthySuccessor(context.view) : undefined;
     return {
-      ...locateSlowLinks(context, slow, links),
+      ...location,
       confidence: observations < 2 ? 'low' : observations < 4 || isDiskSlow ? 'medium' : 'high',
       cpuSymptom: 'slow peer round trips',
       affectsClients: isQuorumDistant(context, slow),
@@ -52,6 +55,7 @@ export const slowNetwork: CauseDefinition = {
       evidence: slow.slice(0, 4).map(describeRtt),
       against: disk ? `not the disks (fsync p99 at most ${formatSeconds(disk.value)})` : undefined,
       steps: [
+        successor && context.commands.moveLeader(successor, 'takes the slow links out of the write path'),
         ...slow
           .slice(0, 2)
           .map(({ from, to }) => onHost(from, `ping -c 20 ${getPeerHost(to)}; mtr -rwc 20 ${getPeerHost(to)}`)),

@@ -1,14 +1,17 @@
-import { formatSeconds, formatValue } from '../../../util/format.ts';
+import { formatSeconds, formatValue, joinLabels } from '../../../util/format.ts';
 import type { CheckId } from '../../core/check-id.ts';
+import { getShownValue } from '../../core/reading.ts';
 import { onHost } from '../../core/step.ts';
 import { pickHealthySuccessor } from '../../maintenance/successor.ts';
-import { peerFactor, usualFactor } from '../../metrics/latency/allowance.ts';
+import { usualFactor } from '../../metrics/latency/allowance.ts';
+import { farFactor } from '../../metrics/latency/limits.ts';
 import { compareWithUsual } from '../../metrics/latency/read-latency.ts';
 import { metricRegistry } from '../../metrics/registry.ts';
+import { findBreachedLevel } from '../../metrics/thresholds.ts';
 import type { Confidence } from '../../view/cause.ts';
 import type { Finding } from '../../view/finding.ts';
 import { getCurrentState } from '../../view/member-state.ts';
-import { listMissingVoters, listOtherAvailableVoters } from '../../view/quorum.ts';
+import { isVoter, listMissingVoters, listOtherAvailableVoters } from '../../view/quorum.ts';
 import type { MemberView } from '../../view/view.ts';
 import {
   type CauseContext,
@@ -36,8 +39,9 @@ export const slowDisk: CauseDefinition = {
   find: (context) => {
     const slow = context.view.members.filter(({ id }) => getFindings(context, diskChecks, id).length > 0);
     const measured = context.view.members.filter(({ readings }) => readings.walFsyncP99.value !== undefined);
-    if (slow.length > 1 && measured.every((member) => slow.includes(member)) && !hasOutlier(slow))
-      return [explainAllDisks(context, slow)];
+    const isAll = measured.every((member) => slow.includes(member));
+    if (slow.length > 1 && (isAll || blocksEveryQuorum(context, slow)) && !hasOutlier(slow))
+      return [explainSeveralDisks(context, slow, isAll)];
     return [
       ...slow
         .toSorted((a, b) => (b.slowness?.excess ?? 0) - (a.slowness?.excess ?? 0))
@@ -47,30 +51,42 @@ export const slowDisk: CauseDefinition = {
   },
 };
 
-/** A commit also needs CPU time, so a slow commit alone does not prove a slow disk. */
-const hasNormalFsync = ({ readings, latency }: MemberView): boolean =>
-  readings.walFsyncP99.level === 'ok' && latency?.judgments.walFsyncP99?.state !== 'suspected';
+/**
+ * A commit also needs CPU time, so a slow commit alone does not prove a slow disk. Returns how the fsync is if it does
+ * not explain the commits. One that is above its threshold explains commits that have always been this slow.
+ */
+function describeFsync({ readings: { walFsyncP99, backendCommitP99 }, latency }: MemberView): string | undefined {
+  if (walFsyncP99.level !== 'ok' || latency?.judgments.walFsyncP99?.state === 'suspected') return undefined;
+  if (!findBreachedLevel(getShownValue(walFsyncP99) ?? 0, metricRegistry.walFsyncP99.levels ?? {})) return 'normal';
+  return compareWithUsual(backendCommitP99, 'seconds') === undefined ? undefined : 'as usual';
+}
+
+const hasNormalFsync = (member: MemberView): boolean => describeFsync(member) !== undefined;
+
+const blocksEveryQuorum = ({ view: { members, quorum } }: CauseContext, slow: readonly MemberView[]): boolean =>
+  slow.every((member) => isVoter(member) && isOverThreshold(member, 'walFsyncP99')) &&
+  members.filter(isVoter).length - slow.length < quorum.needed;
 
 /** The median is steadier than the p99 of a short period. */
-const getFsync = ({ readings: { walFsyncP99 } }: MemberView): number =>
-  walFsyncP99.median?.value ?? walFsyncP99.value ?? 0;
+const getFsync = ({ readings: { walFsyncP99 }, latency }: MemberView): number =>
+  walFsyncP99.median?.value ?? latency?.judgments.walFsyncP99?.usualMedian ?? walFsyncP99.value ?? 0;
+
+const getShownFsync = ({ readings }: MemberView): number => getShownValue(readings.walFsyncP99) ?? 0;
 
 function hasOutlier(slow: readonly MemberView[]): boolean {
   const [first = 0, second = 0] = slow.map(getFsync).sort((a, b) => b - a);
-  return second > 0 && first >= peerFactor * second;
+  return second > 0 && first >= farFactor * second;
 }
 
 function explainSlowDisk(context: CauseContext, member: MemberView, measured: readonly MemberView[]): PossibleCause {
   const support = getFindings(context, diskChecks, member.id);
-  const others = findMaxIfHealthy(
-    measured.filter(({ id }) => id !== member.id && getFindings(context, diskChecks, id).length === 0),
-    'walFsyncP99',
-  );
+  const peers = measured.filter(({ id }) => id !== member.id && getFindings(context, diskChecks, id).length === 0);
+  const others = findMaxIfHealthy(peers, 'walFsyncP99') && Math.max(...peers.map(getShownFsync));
   const [slowFsync, slowCommit] = [isOverThreshold(member, 'walFsyncP99'), isOverThreshold(member, 'backendCommitP99')];
   const rtt = member.readings.peerRttP99;
   const ruledOut = [
     rtt.level === 'ok' && rtt.value !== undefined ? `the network (RTT ${formatSeconds(rtt.value)})` : undefined,
-    others && 'the load (the other members keep up)',
+    others === undefined ? undefined : 'the load (the other members keep up)',
   ].filter((text) => text !== undefined);
   const isLeader = member.role === 'leader';
   const successor = isLeader && isOverThreshold(member, 'walFsyncP99') ? pickHealthySuccessor(context.view) : undefined;
@@ -84,7 +100,7 @@ function explainSlowDisk(context: CauseContext, member: MemberView, measured: re
       ? describeCustomBreach(`The disk of ${member.label} is`)
       : {
           headline: hasNormalFsync(member)
-            ? `${member.label} commits slowly, although its fsync is normal.`
+            ? `${member.label} commits slowly, although its fsync is ${describeFsync(member)}.`
             : `${member.label} ${confidence === 'low' && slowCommit !== slowFsync ? 'possibly ' : ''}has a slow disk.`,
           effect: describeEffect(context, member),
           holdsVoters: true,
@@ -96,7 +112,7 @@ function explainSlowDisk(context: CauseContext, member: MemberView, measured: re
       ...listStallFindings(context, support),
     ],
     evidence: [
-      describeLatency(member, others?.value),
+      describeLatency(member, others),
       hog?.evidence,
       ...listReadingTexts(member, diskMetrics).map(detail),
       detail(describeFsyncCount(member)),
@@ -161,18 +177,20 @@ function rateConfidence(member: MemberView, slowFsync: boolean, slowCommit: bool
   return slowCommit && observations >= 20 && member.readings.peerRttP99.level !== 'warning' ? 'high' : 'medium';
 }
 
-function explainAllDisks(context: CauseContext, slow: readonly MemberView[]): PossibleCause {
+function explainSeveralDisks(context: CauseContext, slow: readonly MemberView[], isAll: boolean): PossibleCause {
   const worst = findMaxReading(slow, 'walFsyncP99');
   const support = getFindings(context, diskChecks);
   const hog = describeDiskHog(context, slow);
-  const prefix = slow.length === 2 ? 'Both disks are' : `All ${slow.length} disks are`;
+  const successor = slow.some(({ role }) => role === 'leader') ? pickHealthySuccessor(context.view) : undefined;
+  const all = slow.length === 2 ? 'Both disks are' : `All ${slow.length} disks are`;
+  const prefix = isAll ? all : `The disks of ${joinLabels(slow)} are`;
   return {
     confidence: 'medium',
     ...(isWithinDefaults(support)
       ? describeCustomBreach(prefix)
       : {
           headline: slow.every(hasNormalFsync)
-            ? 'The members commit slowly, although fsync is normal.'
+            ? `The members commit slowly, although fsync is ${slow.every((member) => describeFsync(member) === 'normal') ? 'normal' : 'as usual'}.`
             : `${prefix} slow.`,
           cpuSymptom: slow.every(hasNormalFsync) && 'slow commits',
           effect: `Reads and writes work, but ${slow.every(hasNormalFsync) ? 'can be' : 'every write is'} slow.`,
@@ -187,6 +205,7 @@ function explainAllDisks(context: CauseContext, slow: readonly MemberView[]): Po
     ],
     steps: [
       hog?.step,
+      successor && context.commands.moveLeader(successor, 'keeps heartbeats off a slow disk'),
       onHost(`on each host, ${worst?.member.label ?? 'the slowest'} first`, 'iostat -x 1'),
       'Check what the volumes share: a datastore, a backup window or a snapshot job',
     ],

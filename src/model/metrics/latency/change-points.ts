@@ -1,5 +1,5 @@
-import { type Allowance, type AllowanceLookup, tailShare } from './allowance.ts';
-import { addTally, clearTally, getShareAbove, measureSurprise, subtractTally, type Tally } from './tally.ts';
+import type { Allowance, AllowanceLookup } from './allowance.ts';
+import { addTally, clearTally, getShareAbove, measureSurprise, subtractTally, type Tally, tailShare } from './tally.ts';
 
 // Finds where a slow period begins and ends. `intervals` are the tallies between a member's metrics pages, oldest
 // first. Evidence is in the unit of `measureSurprise`, so 12 means a chance of less than 1 in 160,000.

@@ -1,14 +1,30 @@
 import type { Moment } from '../../history/moment.ts';
 import type { MetricEntry } from '../registry/entry.ts';
-import { establishedSeconds, exceedsBulkLimit, tailShare } from './allowance.ts';
+import { establishedSeconds } from './allowance.ts';
+import { estimateCurrentP99, estimateP99 } from './estimate.ts';
+import { createFixedLimit, findExceededBound, isExcessCurrent, type Limit } from './limits.ts';
 import { type LatencySeries, minLearnedOperations, type SlowPeriod } from './series.ts';
-import { findBound, getShareAbove, getTallyQuantile, measureSurprise, type Tally, trialsPerSecond } from './tally.ts';
+import {
+  findBound,
+  getShareAbove,
+  getTallyQuantile,
+  measureSurprise,
+  type Tally,
+  tailShare,
+  trialsPerSecond,
+} from './tally.ts';
 
 /** The decision about one latency of one member. It depends on no setting. Values are in the unit of the metric. */
 export type LatencyJudgment = {
   readonly state: 'normal' | 'suspected' | 'slow';
+  /** The disk is slow without a change, because its usual latency exceeds a limit. */
+  readonly isUnfit: boolean;
   readonly lastSlowPeriod?: SlowPeriod | undefined;
+  /** For a disk: its p99 now, from enough operations to be steady. */
+  readonly current?: number | undefined;
   readonly usual?: number | undefined;
+  /** For a disk: the operations from which `usual` was last computed. */
+  readonly baseline?: Tally | undefined;
   readonly usualMedian?: number | undefined;
   /** Whether the member's baseline or its disks account for a value above the warning threshold. */
   readonly isExcessExpected: boolean;
@@ -28,6 +44,9 @@ type JudgmentInput = {
   readonly moment: Moment;
   /** See `predictEventRate`. */
   readonly diskDelays: number;
+  /** Only disks have one. */
+  readonly limit: Limit | undefined;
+  readonly hasUnfitPeer: boolean;
 };
 
 /** Returns `last` unless something has changed. */
@@ -36,33 +55,50 @@ export function updateJudgment(last: LatencyJudgment | undefined, input: Judgmen
   const baseline = series.usual.total >= minOperations ? series.usual : series.normal;
   const isCredible = entry.latency === 'disk' || baseline.seconds >= establishedSeconds;
   const usual = applyHysteresis(last?.usual, readValue(baseline, entry));
+  const isUnfit = isUnfitDisk(input, last?.isUnfit || input.hasUnfitPeer);
+  const isBaselineStale = usual !== last?.usual || baseline.total > 2 * (last?.baseline?.total ?? 0);
   const judgment: LatencyJudgment = {
-    state: getState(series),
+    state: getState(series, isUnfit),
+    isUnfit,
     lastSlowPeriod: series.lastSlowPeriod,
     usual,
-    usualMedian:
-      entry.latency === 'disk' ? applyHysteresis(last?.usualMedian, getTallyQuantile(baseline, 0.5)) : undefined,
+    ...(entry.latency === 'disk' && {
+      current: applyHysteresis(last?.current, estimateCurrentP99(baseline, series.recent)),
+      baseline: isBaselineStale ? baseline : last?.baseline,
+      usualMedian: applyHysteresis(last?.usualMedian, getTallyQuantile(baseline, 0.5)),
+    }),
     isExcessExpected: diskDelays >= minDiskDelays || (isCredible && (usual ?? 0) > getWarning(entry) / 4),
-    standing: isCredible ? updateStanding(last?.standing, series.longTerm ?? baseline, input) : undefined,
+    standing: isCredible && !isUnfit ? updateStanding(last?.standing, series.longTerm ?? baseline, input) : undefined,
   };
-  return last && judgmentKeys.every((key) => last[key] === judgment[key]) ? last : judgment;
+  const keys = Object.keys(judgment) as (keyof LatencyJudgment)[];
+  return last && keys.every((key) => last[key] === judgment[key]) ? last : judgment;
 }
 
-const judgmentKeys = ['state', 'lastSlowPeriod', 'usual', 'usualMedian', 'isExcessExpected', 'standing'] as const;
+/** The usual latency changes slowly, so it needs less evidence than an onset, which is tested with every page. */
+const minUnfitSurprise = 6;
+
+/**
+ * Whether the usual latency exceeds a limit, and is not only the trace of a fault that is over. `isLikely` lowers the
+ * evidence needed, so that the judgment does not flap, and equal disks are reported together.
+ */
+function isUnfitDisk({ entry, series: { usual, past, recent }, limit }: JudgmentInput, isLikely: boolean): boolean {
+  const index = limit ? findExceededBound(usual, limit, getWarning(entry), isLikely ? 0 : minUnfitSurprise) : -1;
+  return index >= 0 && isExcessCurrent(past, recent, index, getWarning(entry), isLikely);
+}
 
 const minOperations = 50;
 /** One delay in five minutes. */
 const minDiskDelays = 1 / 300;
 
-function getState({ isSlow, isSuspected }: LatencySeries): LatencyJudgment['state'] {
-  if (isSlow) return 'slow';
+function getState({ isSlow, isSuspected }: LatencySeries, isUnfit: boolean): LatencyJudgment['state'] {
+  if (isSlow || isUnfit) return 'slow';
   return isSuspected ? 'suspected' : 'normal';
 }
 
 const getWarning = ({ levels }: MetricEntry): number => levels?.warning ?? 0;
 
 const readValue = (tally: Tally, { unit }: MetricEntry): number | undefined =>
-  unit === 'perSecond' ? getShareAbove(tally, 0) * trialsPerSecond : getTallyQuantile(tally, 1 - tailShare);
+  unit === 'perSecond' ? getShareAbove(tally, 0) * trialsPerSecond : estimateP99(tally);
 
 /** A figure on the screen stays until it is off by a fifth. */
 const applyHysteresis = (last: number | undefined, value: number | undefined): number | undefined =>
@@ -90,7 +126,9 @@ function updateStanding(
   // On a disk that is far within its guideline now, the excess is a fault that is over.
   const isPlausible = (readValue(series.recent, entry) ?? 0) > warning / 4;
   const canBeFault =
-    series.isSlow || exceedsBulkLimit(tally, warning) || (series.isSuspected && tally.total < minLearnedOperations);
+    series.isSlow ||
+    findExceededBound(tally, createFixedLimit(entry.levels ?? {}), warning, 1) >= 0 ||
+    (series.isSuspected && tally.total < minLearnedOperations);
   if (!isCertain || !isPlausible || canBeFault) return undefined;
   return { value, since: moment.at - tally.seconds * 1000 };
 }

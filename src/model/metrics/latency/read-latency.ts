@@ -7,15 +7,16 @@ import type { MetricContext } from '../evaluation.ts';
 import { computeQuantile } from '../quantile.ts';
 import { readMetric, withLevel } from '../read-metric.ts';
 import type { MetricEntry } from '../registry/entry.ts';
+import { findBreachedLevel } from '../thresholds.ts';
 import { usualFactor } from './allowance.ts';
 import { isExpectedLatency, type LatencyJudgment } from './judgment.ts';
 
 /** Reads a latency with the default thresholds. Its level is a breach only if the judgment agrees. */
 export function readLatency(entry: MetricEntry, context: MetricContext, judgment: LatencyJudgment): Reading {
-  if (entry.latency === 'disk')
-    return judgment.state === 'slow'
-      ? readSlowDisk(entry, context, judgment)
-      : readNormalDisk(entry, context, judgment);
+  if (entry.latency === 'disk') {
+    if (judgment.state !== 'slow') return readNormalDisk(entry, context, judgment);
+    return judgment.isUnfit ? readUnfitDisk(entry, context, judgment) : readSlowDisk(entry, context, judgment);
+  }
   const { isExcessExpected, usual } = judgment;
   const reading = readMetric(entry.query, context, entry.levels);
   if (!isExcessExpected) return reading;
@@ -45,13 +46,26 @@ function readSlowDisk({ query, levels }: MetricEntry, context: MetricContext, ju
   return { ...reading, usual, median: value && usualMedian ? { value, usual: usualMedian } : undefined };
 }
 
+/** The disk has long been this slow, so the value rests on its past too, unless it has become slower still. */
+function readUnfitDisk(entry: MetricEntry, context: MetricContext, judgment: LatencyJudgment): Reading {
+  const { current = 0, usual = 0, lastSlowPeriod } = judgment;
+  const reading = readSlowDisk(entry, context, judgment);
+  const hasChanged = lastSlowPeriod?.toMono === undefined && compareWithUsual(reading, entry.unit) !== undefined;
+  if (reading.value === undefined || (lastSlowPeriod && hasChanged)) return reading;
+  const value = Math.max(current, usual);
+  const level = findBreachedLevel(value, entry.levels ?? {})?.severity ?? 'warning';
+  return { ...reading, value, level, bucket: undefined, median: undefined };
+}
+
 /** The value leaves out a slow period that is over. */
 function readNormalDisk({ query, levels }: MetricEntry, context: MetricContext, judgment: LatencyJudgment): Reading {
-  const { state, standing, usual, lastSlowPeriod } = judgment;
+  const { state, standing, usual, current, lastSlowPeriod } = judgment;
   const period = lastSlowPeriod ? limitWindow(context, lastSlowPeriod.toMono, context.windowSeconds) : context;
   const reading = withLevel(evaluateQuery(query, period), levels);
-  if (reading.value === undefined || reading.level === 'ok') return reading;
-  return { ...reading, level: state === 'normal' && standing ? 'ok' : 'unknown', usual };
+  // A value far below the threshold needs no estimate.
+  if (reading.value === undefined || reading.value <= (levels?.warning ?? 0) / usualFactor) return reading;
+  if (reading.level === 'ok') return { ...reading, steady: current };
+  return { ...reading, level: state === 'normal' && standing ? 'ok' : 'unknown', usual, steady: current };
 }
 
 function limitWindow(context: MetricContext, fromMono = 0, maxSeconds = 0): MetricContext {

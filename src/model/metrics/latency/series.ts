@@ -1,6 +1,7 @@
 import { timings } from '../../core/timings.ts';
 import { type AllowanceLookup, establishedSeconds } from './allowance.ts';
 import { findOnset, findRecovery, isClearlyFaster } from './change-points.ts';
+import { capByWatched } from './estimate.ts';
 import { addTally, clearTally, getShareAbove, subtractTally, type Tally } from './tally.ts';
 
 /** A period in which a latency is a problem. Times are monotonic ms. */
@@ -9,16 +10,21 @@ export type SlowPeriod = {
   readonly toMono?: number | undefined;
 };
 
-/** The baseline stops growing at this length, so that a gradual decline cannot enter it. */
+/** The baseline stops learning after this time, so that a gradual decline cannot enter it. */
 const learningSeconds = 3600;
 /** An idle member needs more time to show its tail. */
 export const minLearnedOperations = 5000;
 /** A shorter period would make the notice about a modest disk come and go with its bursts. */
 const longTermSeconds = 1800;
 
+/** What is usual changes slowly, so it is updated only this often. */
+export const refreshSeconds = 10;
+
 /** One latency of one member: what is usual, and whether it is slow now. Slow periods never enter the baseline. */
 export class LatencySeries {
-  /** Starts as the histogram since etcd's start, and outlives the process. */
+  /** The histogram since etcd's start, and the normal operations that were watched since. It outlives the process. */
+  past: Tally;
+  /** The past without the slow operations that the watched ones rule out, such as those of a nightly backup. */
   usual: Tally;
   /** The sum of the recent intervals, which are not part of `usual` yet. */
   recent: Tally;
@@ -27,6 +33,9 @@ export class LatencySeries {
   lastSlowPeriod: SlowPeriod | undefined;
   /** The newest operations are slow, but they can still be a burst. */
   isSuspected = false;
+  #watched: Tally;
+  /** Normal operations that are no longer recent, and enter the baseline in one step. */
+  #unlearned: Tally;
   #intervals: Tally[] = [];
   #nextLongTerm: Tally;
   #cache: Readonly<Record<'usual' | 'recent' | 'sum', Tally>> | undefined;
@@ -35,8 +44,11 @@ export class LatencySeries {
   #wasNormal = false;
 
   constructor(sinceStart: Tally) {
+    this.past = sinceStart;
     this.usual = sinceStart;
     this.recent = clearTally(sinceStart);
+    this.#watched = this.recent;
+    this.#unlearned = this.recent;
     this.#nextLongTerm = this.recent;
   }
 
@@ -67,30 +79,36 @@ export class LatencySeries {
   /** Decides whether the member is slow. `mono` is the end of the newest interval. */
   judge(mono: number, allow: AllowanceLookup): void {
     const last = this.lastSlowPeriod;
-    if (last && this.isSlow) {
+    if (this.isSlow) {
       const end = findRecovery(this.#intervals, this.usual, allow, this.#earlierPause);
-      if (end === undefined) return;
-      this.#retire(end);
-      this.lastSlowPeriod = { ...last, toMono: mono - this.recent.seconds * 1000 };
-      // The fault began before the first sample, so a short baseline has too much of it.
-      if (!this.#wasNormal && this.usual.seconds < establishedSeconds) this.usual = clearTally(this.usual);
+      if (end !== undefined) this.endSlowPeriod(mono, end);
       return;
     }
     const onset = findOnset(this.#intervals, this.#known, allow, this.#wasNormal);
     this.isSuspected = onset?.isConfirmed === false;
     if (!onset?.isConfirmed) return;
     this.#retire(onset.start);
+    this.#learn();
     const fromMono = mono - this.recent.seconds * 1000;
     const pause = (fromMono - (last?.toMono ?? Number.NEGATIVE_INFINITY)) / 1000;
     this.#earlierPause = pause < timings.gateWindowSeconds ? pause : 0;
     this.lastSlowPeriod = { fromMono };
   }
 
+  /** `end` is the index of the first interval that is normal again. */
+  endSlowPeriod(mono: number, end = this.#intervals.length): void {
+    const { fromMono = mono } = this.lastSlowPeriod ?? {};
+    this.#retire(end);
+    this.lastSlowPeriod = { fromMono, toMono: mono - this.recent.seconds * 1000 };
+    // The fault began before the first sample, so a short baseline has too much of it.
+    if (!this.#wasNormal && this.usual.seconds < establishedSeconds) this.#forgetPast();
+  }
+
   /** Starts a new baseline if operations above the bound at `index` were common and have ceased, as on a new disk. */
   adoptImprovement(index: number): void {
     if (this.isSlow || getShareAbove(this.recent, index) > 0 || !isClearlyFaster(this.recent, this.usual, index))
       return;
-    this.usual = clearTally(this.usual);
+    this.#forgetPast();
     this.#nextLongTerm = this.usual;
     this.longTerm = undefined;
   }
@@ -104,18 +122,35 @@ export class LatencySeries {
     this.isSuspected = false;
   }
 
+  #forgetPast(): void {
+    this.past = clearTally(this.past);
+    this.usual = this.past;
+    this.#watched = this.past;
+    this.#unlearned = this.past;
+  }
+
+  #learn(): void {
+    const period = this.#unlearned;
+    this.#unlearned = clearTally(period);
+    if (this.#watched.seconds < learningSeconds || this.#watched.total < minLearnedOperations) {
+      this.#watched = addTally(this.#watched, period);
+      this.past = addTally(this.past, period);
+      this.usual = capByWatched(this.past, this.#watched);
+    }
+    this.#nextLongTerm = addTally(this.#nextLongTerm, period);
+    if (this.#nextLongTerm.seconds < longTermSeconds) return;
+    this.longTerm = this.#nextLongTerm;
+    this.#nextLongTerm = this.#unlearned;
+  }
+
   /** Removes the oldest intervals, and learns from them unless they were slow. */
   #retire(count: number): void {
     for (const interval of this.#intervals.splice(0, count)) {
       this.recent = subtractTally(this.recent, interval);
       if (this.isSlow) continue;
       this.#wasNormal = true;
-      if (this.usual.seconds < learningSeconds || this.usual.total < minLearnedOperations)
-        this.usual = addTally(this.usual, interval);
-      this.#nextLongTerm = addTally(this.#nextLongTerm, interval);
-      if (this.#nextLongTerm.seconds < longTermSeconds) continue;
-      this.longTerm = this.#nextLongTerm;
-      this.#nextLongTerm = clearTally(interval);
+      this.#unlearned = addTally(this.#unlearned, interval);
     }
+    if (this.#unlearned.seconds >= refreshSeconds) this.#learn();
   }
 }

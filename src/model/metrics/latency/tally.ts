@@ -51,7 +51,7 @@ export const getShareAbove = ({ above, total }: Tally, index: number): number =>
 /** Returns the index of the highest bound up to `seconds`, or -1. */
 export function findBound({ bounds }: Tally, seconds: number): number {
   let index = -1;
-  while ((bounds[index + 1] ?? Number.POSITIVE_INFINITY) <= seconds) index += 1;
+  while ((bounds[index + 1] ?? Number.NaN) <= seconds) index += 1;
   return index;
 }
 
@@ -63,6 +63,12 @@ export function getTallyQuantile({ bounds, above, total }: Tally, q: number): nu
 /** A tally can lack a whole burst of this many slow operations by chance. */
 export const burstOperations = 6;
 
+/** The thresholds apply to the p99. */
+export const tailShare = 0.01;
+
+/** How far chance can move a count of slow operations. */
+export const getCountError = (count: number): number => Math.sqrt(burstOperations * count) + burstOperations;
+
 /**
  * A high estimate of the share of operations that take longer than `seconds`, so that a short baseline proves little.
  * Beyond the slowest operation, it halves with each doubling of the duration.
@@ -71,7 +77,7 @@ export function predictShareAbove(tally: Tally, seconds: number): number {
   const { bounds, above, total } = tally;
   const count = above[findBound(tally, seconds)];
   if (count === undefined || total <= 0) return 1;
-  const unseen = Math.min(1, (bounds[above.indexOf(0)] ?? seconds) / seconds);
+  const unseen = count > 0 || bounds.length === 1 ? 1 : Math.min(1, (bounds[above.indexOf(0)] ?? seconds) / seconds);
   return Math.min(1, (count + Math.sqrt(burstOperations * count) + burstOperations * unseen) / (total + 1));
 }
 

@@ -3,16 +3,17 @@ import { timings } from '../../core/timings.ts';
 import type { Moment } from '../../history/moment.ts';
 import { type PageSpan, sumIncrease } from '../../history/page-span.ts';
 import { getProcessAge } from '../../history/process-start.ts';
-import { followsStarvation } from '../../history/stalls.ts';
+import { endsLatePages, followsStarvation } from '../../history/stalls.ts';
 import { isLearner } from '../../sample/access.ts';
 import type { MemberSample, MetricsSample } from '../../sample/sample.ts';
 import { evaluateQuery } from '../evaluate-query.ts';
 import { type MetricId, metricIds, metricRegistry } from '../registry.ts';
 import { allowDurations, allowEvents } from './allowance.ts';
 import { type LatencyJudgment, updateJudgment } from './judgment.ts';
+import { createLimit, farFactor } from './limits.ts';
 import { addUsualLinks, type UsualLinks } from './round-trips.ts';
-import { LatencySeries } from './series.ts';
-import { burstOperations, findBound, type Tally, tallyCounter, tallyHistogram } from './tally.ts';
+import { LatencySeries, refreshSeconds } from './series.ts';
+import { burstOperations, findBound, getTallyQuantile, type Tally, tallyCounter, tallyHistogram } from './tally.ts';
 
 /** A member without a metrics page keeps its last judgments. */
 export type MemberLatency = {
@@ -33,6 +34,8 @@ type TrackedMember = {
   ownReads?: MemberSample['ownReads'];
   /** When the member last saw an election or a failed proposal. */
   harmMono?: number | undefined;
+  /** Whether the newest page also updates the judgments that stay normal. */
+  isDue?: boolean | undefined;
   latency: MemberLatency;
 };
 
@@ -72,9 +75,14 @@ function addPage(tracked: TrackedMember, member: MemberSample, moment: Moment): 
   const page = member.metrics;
   if (page === undefined || (last !== undefined && page.mono <= last.mono)) return false;
   const ownReads = [tracked.ownReads, member.ownReads] as const;
+  const toPeriod = (mono: number) => Math.floor(mono / 1000 / refreshSeconds);
+  const isNew = moment.historySeconds(2 * timings.gateWindowSeconds) <= timings.gateWindowSeconds;
+  tracked.isDue = last === undefined || isNew || toPeriod(page.mono) > toPeriod(last.mono);
   tracked.page = page;
   tracked.ownReads = member.ownReads;
-  if (followsStarvation(moment, member.id)) return false;
+  const wasStarved = followsStarvation(moment, member.id);
+  if ((wasStarved || endsLatePages(moment, member.id)) && endCpuWaits(tracked, page)) return true;
+  if (wasStarved) return false;
   const age = getProcessAge(page, moment.at);
   const restarted = moment.memberChanges(member.id, 'reset').at(-1)?.sampleNumber === moment.sampleNumber;
   const span = last && {
@@ -93,6 +101,19 @@ function addPage(tracked: TrackedMember, member: MemberSample, moment: Moment): 
   const links = addUsualLinks(tracked.latency.links, member, moment);
   if (links !== tracked.latency.links) tracked.latency = { ...tracked.latency, links };
   return true;
+}
+
+/**
+ * etcd's disk timings include its waits for a CPU. Those delay some fsyncs, whereas a slow disk delays all, so a slow
+ * period whose fastest quarter was as usual ends with the starvation. Returns whether one has ended.
+ */
+function endCpuWaits({ series }: TrackedMember, { mono }: MetricsSample): boolean {
+  const fsync = series.get('walFsyncP99');
+  const [now, usual] = [fsync?.recent, fsync?.usual].map((tally) => tally && getTallyQuantile(tally, 0.25));
+  if (now === undefined || usual === undefined || now > farFactor * usual) return false;
+  const slow = diskMetrics.flatMap((metric) => series.get(metric) ?? []).filter(({ isSlow }) => isSlow);
+  for (const one of slow) one.endSlowPeriod(mono);
+  return slow.length > 0;
 }
 
 function updateSeries(
@@ -154,16 +175,17 @@ function judgeMember(
     const series = tracked.series.get(metric);
     if (series === undefined) continue;
     const entry = metricRegistry[metric];
-    const { levels = {}, latency, unit } = entry;
+    const { levels = {}, latency } = entry;
     const listPeers = () => peers.flatMap((peer) => (peer === tracked ? [] : (peer.series.get(metric)?.normal ?? [])));
     const hasHarm = isRecent(harmMono) || isRecent(series.lastSlowPeriod?.toMono);
-    const allow =
-      unit === 'perSecond'
-        ? allowEvents(diskDelays)
-        : allowDurations(levels, { listPeers, hasHarm, recent: series.recent });
+    const limit = latency === 'disk' ? createLimit(levels, listPeers) : undefined;
+    const allow = limit ? allowDurations(levels.warning ?? 0, limit, hasHarm) : allowEvents(diskDelays);
     series.judge(page?.mono ?? moment.mono, allow);
+    const isCalm = judgments[metric]?.state === 'normal' && !series.isSlow && !series.isSuspected;
+    if (isCalm && !tracked.isDue) continue;
     if (latency === 'disk') series.adoptImprovement(findBound(series.usual, levels.warning ?? 0));
-    const judgment = updateJudgment(judgments[metric], { entry, series, moment, diskDelays });
+    const hasUnfitPeer = peers.some((peer) => peer !== tracked && peer.latency.judgments[metric]?.isUnfit);
+    const judgment = updateJudgment(judgments[metric], { entry, series, moment, diskDelays, limit, hasUnfitPeer });
     if (judgment !== judgments[metric]) judgments = { ...judgments, [metric]: judgment };
   }
   if (judgments !== tracked.latency.judgments) tracked.latency = { ...tracked.latency, judgments };

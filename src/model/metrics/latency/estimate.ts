@@ -1,0 +1,52 @@
+import type { BucketIncrease } from '../../history/increase.ts';
+import {
+  getCountError,
+  getShareAbove,
+  getTallyQuantile,
+  measureSurprise,
+  predictShareAbove,
+  type Tally,
+  tailShare,
+  tallyHistogram,
+} from './tally.ts';
+
+// The figures that are displayed. The p99 of a few dozen operations is their maximum, which says little about a disk.
+
+/** A tail counts only as far as it exceeds a hundredth by more than chance. Many operations give the plain p99. */
+export function estimateP99(tally: Tally): number | undefined {
+  const count = tailShare * tally.total;
+  return getTallyQuantile(tally, Math.max(0.5, 1 - (count + Math.sqrt(2 * count)) / tally.total));
+}
+
+/** Removes the slow operations from `past` that the `watched` ones rule out. */
+export function capByWatched(past: Tally, watched: Tally): Tally {
+  if (watched.total <= 0) return past;
+  const cap = (bound: number) => past.total * predictShareAbove(watched, bound);
+  return { ...past, above: past.above.map((count, index) => count && Math.min(count, cap(past.bounds[index] ?? 0))) };
+}
+
+/** The p99 of the usual operations, moved only as far as the recent ones demand. */
+export function estimateCurrentP99(usual: Tally, recent: Tally): number | undefined {
+  if (usual.total <= 0 || recent.total <= 0) return estimateP99(recent);
+  const capped = capByWatched(usual, recent);
+  const above = capped.above.map((count, index) => {
+    const seen = recent.above[index] ?? 0;
+    return Math.max(count, ((seen - getCountError(seen)) / recent.total) * usual.total);
+  });
+  // The past can have a fault that a short run has too few operations to rule out.
+  const slowest = recent.bounds[recent.above.indexOf(0)] ?? Number.POSITIVE_INFINITY;
+  return Math.min(estimateP99({ ...capped, above }) ?? 0, 2 * slowest);
+}
+
+/** Chance produces this about once in 150 periods. */
+const minSpikeSurprise = 5;
+
+/** Whether a period has more operations above `seconds` than the usual ones explain. */
+export function hasSpike(histogram: BucketIncrease, usual: Tally, seconds: number): boolean {
+  const period = tallyHistogram(histogram, 0, 0);
+  return period.bounds.some((bound, index) => {
+    if (bound < seconds || !period.above[index]) return false;
+    const surprise = measureSurprise(getShareAbove(period, index), predictShareAbove(usual, bound));
+    return period.total * surprise >= minSpikeSurprise;
+  });
+}
