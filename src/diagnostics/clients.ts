@@ -22,6 +22,7 @@ import {
   formatApiRequest,
   toApiServerData,
 } from './server-log/api-server.ts';
+import { type LineStats, mergeLineStats, toLineStats } from './server-log/line-stats.ts';
 import type { LogLine } from './server-log/parse/log-entry.ts';
 import { type LogReadResult, readServerLog } from './server-log/read.ts';
 import {
@@ -36,7 +37,14 @@ import {
   summarizeLogGaps,
   toLogReadData,
 } from './server-log/read-summary.ts';
-import { createSlowRequestTally, listAdvice, parseSlowRequest, type SlowRequests } from './server-log/slow-requests.ts';
+import {
+  createSlowRequestTally,
+  listAdvice,
+  parseSlowRequest,
+  readLargeResponse,
+  type SlowRequests,
+} from './server-log/slow-requests.ts';
+import { areLinesUsual } from './server-log/usual-lines.ts';
 
 type SlowGroups = ReadonlyMap<string, SlowRequests>;
 
@@ -48,6 +56,8 @@ type ClientEvidence = {
   readonly rejections: Rejections;
   readonly read: LogReadResult;
   readonly isSameCluster: boolean;
+  /** The cluster always has about this many slow requests, as `diagnose logs` would say. */
+  readonly areSlowUsual: boolean;
 };
 
 const maxRows = 30;
@@ -93,11 +103,15 @@ export const clientsDiagnostic: Diagnostic<ClientsData> = {
     // etcd logs a slow request when serving it and again when applying it, so these counts must not be added.
     const [served, applied] = [createSlowRequestTally(), createSlowRequestTally()];
     const apiServerLog = createApiServerLog(context);
+    const slowLines = new Map<string, LineStats>();
     const addLine = (line: LogLine) => {
       rejected.add(line);
       const request = parseSlowRequest(line);
       if (request === undefined) return;
-      const { from, method } = request;
+      const { from, method, seconds, bytes } = request;
+      const kind = from === undefined ? 'applied' : 'served';
+      const large = readLargeResponse(line) === undefined ? undefined : { count: 1, bytes, line };
+      slowLines.set(kind, mergeLineStats(slowLines.get(kind), toLineStats(line, seconds, large)));
       const resource = request.resource ?? (method === 'Authenticate' ? loginResource : 'no key');
       const client = from && formatClient(from.address, processes.get(`${from.address} ${from.port}`));
       if (client !== undefined)
@@ -113,7 +127,9 @@ export const clientsDiagnostic: Diagnostic<ClientsData> = {
     const view = isSameCluster ? context.view : undefined;
     const rejections = { counted: view ? countRejections(view) : [], logged: rejected.groups() };
     const evidence = { connections, byClient: byClient.groups(), byResource, apiServer, rejections, read };
-    return conclude({ ...evidence, isSameCluster }, { ...context, view });
+    const isUsual = (stats: LineStats) => areLinesUsual({ countedBy: 'slowApplyPerSecond' }, stats, view);
+    const areSlowUsual = slowLines.size > 0 && [...slowLines.values()].every(isUsual);
+    return conclude({ ...evidence, isSameCluster, areSlowUsual }, { ...context, view });
   },
   runRemote(view, reason) {
     const rejections = { counted: countRejections(view), logged: [] };
@@ -136,7 +152,7 @@ const formatClient = (address: string, process: string | undefined) =>
   process === undefined ? address : `${address} ${process}`;
 
 function conclude(evidence: ClientEvidence, { view, location, log }: HostContext): Conclusion<ClientsData> {
-  const { connections, byClient, byResource, apiServer, rejections, read, isSameCluster } = evidence;
+  const { connections, byClient, byResource, apiServer, rejections, read, isSameCluster, areSlowUsual } = evidence;
   const byName = Map.groupBy(connections ?? [], ({ from, process }) => formatClient(from.address, process?.name));
   const countConnections = (name: string) => byName.get(name)?.length ?? 0;
   const connected = [...byName.keys()].toSorted((a, b) => countConnections(b) - countConnections(a));
@@ -144,7 +160,8 @@ function conclude(evidence: ClientEvidence, { view, location, log }: HostContext
   const rows = names.map((name) => ({ name, connections: countConnections(name), slow: byClient.get(name) }));
   const lastTimes = [...byResource.values(), ...apiServer.slow].map(({ last }) => last);
   const end = findLogEnd(read, log, lastTimes);
-  const isSlowNow = lastTimes.some((last) => isNearLogEnd(last, end));
+  const unusual = [...(areSlowUsual ? [] : byResource.values()), ...apiServer.slow];
+  const isSlowNow = unusual.some(({ last }) => isNearLogEnd(last, end));
   const missing = summarizeLogGaps(read);
   return {
     verdict: isSlowNow ? 'warning' : read.lines === 0 || missing !== undefined ? 'unknown' : 'ok',
@@ -152,6 +169,7 @@ function conclude(evidence: ClientEvidence, { view, location, log }: HostContext
       (connections !== undefined || log.files === undefined) && describeConnections(connections, byName.size, location),
       summarizeRejections(rejections, view),
       read.lines === 0 ? explainEmptyLog(read) : summarizeSlowRequests(byClient, byResource),
+      areSlowUsual && 'that is usual for this cluster',
       read.lines > 0 && missing,
       ...apiServer.slow.slice(0, 1).map((top) => `most slow API server requests are ${formatApiRequest(top)}`),
     ]

@@ -37,6 +37,7 @@ import {
 } from './server-log/read-summary.ts';
 import { overlappingStopsKind } from './server-log/restarts.ts';
 import { adviseOnStop } from './server-log/stops.ts';
+import type { KnownLatency } from './server-log/usual-lines.ts';
 
 const maxUnknownRows = 5;
 const maxExits = 20;
@@ -131,7 +132,8 @@ function withSavedOutput(
     : { ...conclusion, summary: `${summary}; saved output: ${saved.headline}`, notes: [...notes, note] };
 }
 
-export function concludeLogs(evidence: LogEvidence, context: HostInput): Conclusion<LogsData> {
+/** `recorded` is the latency of a cluster that is not queried. */
+export function concludeLogs(evidence: LogEvidence, context: HostInput, recorded?: KnownLatency): Conclusion<LogsData> {
   const { kinds, apiServer, read } = evidence;
   const { log } = context;
   const isSameCluster = isLogFromCluster(read, context);
@@ -143,7 +145,7 @@ export function concludeLogs(evidence: LogEvidence, context: HostInput): Conclus
   }));
   const down = members.filter((member) => member.finalExit !== undefined && !isRunning(member, view, context));
   const lastTimes = [read.lastAt, ...[...kinds.values()].map(({ last }) => last)];
-  const rows = buildLogRows({ ...evidence, members }, findLogEnd(read, log, lastTimes), down, view);
+  const rows = buildLogRows({ ...evidence, members }, findLogEnd(read, log, lastTimes), down, view ?? recorded);
   const assessment = assessLog(rows, evidence, down);
   const isUnexplained = assessment.verdict === 'ok' && members.some((member) => isDown(member, view, context));
   const contradictions = findContradictions(listLogClaims(evidence));

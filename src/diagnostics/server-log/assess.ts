@@ -2,7 +2,6 @@ import { describeProbe, formatExitAdvice } from '../../model/commands/exit-advic
 import type { Level, Severity } from '../../model/core/severity.ts';
 import { decisiveMessage, reportsFailure } from '../../model/files/about-etcd.ts';
 import { findLoggedLoop } from '../../model/history/crash-loop.ts';
-import type { ClusterView } from '../../model/view/view.ts';
 import { formatDuration, formatSeconds, joinLabels } from '../../util/format.ts';
 import { joinFirstFew } from '../../util/strings.ts';
 import { formatDayTime } from '../../util/time.ts';
@@ -24,7 +23,7 @@ import { explainEmptyLog, isNearLogEnd, recentLogLabel, summarizeLogGaps } from 
 import { describeRestarts, overlappingStopsKind } from './restarts.ts';
 import { describeLargeResponses, listAdvice } from './slow-requests.ts';
 import { describeStop } from './stops.ts';
-import { areLinesUsual } from './usual-lines.ts';
+import { areLinesUsual, type KnownLatency } from './usual-lines.ts';
 
 /** One kind of message, with its assessment. */
 export type LogSummaryRow = RankedRow & {
@@ -47,7 +46,7 @@ export function buildLogRows(
   evidence: LogEvidence,
   end: number,
   down: readonly MemberEvidence[],
-  view?: ClusterView,
+  latency?: KnownLatency,
 ): LogSummaryRow[] {
   const { members, read } = evidence;
   const kinds = new Map(evidence.kinds);
@@ -84,7 +83,7 @@ export function buildLogRows(
       byMember: byMember.toSorted((a, b) => b.count - a.count),
       ...describeRow(pattern, stats, formatScope(byMember)),
     };
-    if (areLinesUsual(pattern, stats, view)) return { ...row, severity: 'info', isUsual: true };
+    if (areLinesUsual(pattern, stats, latency)) return { ...row, severity: 'info', isUsual: true };
     if (pattern === noLeaderPattern && loss !== undefined) {
       const scope = formatScope(losses.map(({ member }) => member));
       return { ...row, severity: 'critical', ...describeQuorumLoss(loss, scope, members) };

@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -210,4 +211,11 @@ describe('a bad file', () => {
     );
     expect(code).toBe(3);
   });
+});
+
+test('the slow requests in a bundle are judged against its own recording', async () => {
+  const bundle = join(import.meta.dirname, '../../fixtures/rehearsal/healthy-bundle.tar.gz');
+  writeFile('alone.log', execFileSync('tar', ['xzOf', bundle, '--wildcards', '*/etcd.log']));
+  expect((await inspect(bundle)).stdout).toMatch(/^OK /);
+  expect((await inspect('alone.log')).stdout).toMatch(/^WARN .*slow apply/);
 });

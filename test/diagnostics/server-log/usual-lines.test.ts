@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { clientsDiagnostic } from '../../../src/diagnostics/clients.ts';
 import {
   type LineStats,
   mergeLineStats,
@@ -10,6 +11,8 @@ import { areLinesUsual } from '../../../src/diagnostics/server-log/usual-lines.t
 import { createMonitor, screenOptions } from '../../../src/model/monitor.ts';
 import { simulateFieldCluster } from '../../model/field-cluster.ts';
 import { startTimeMs } from '../../model/samples.ts';
+import { makeFakeContext, runToCompletion } from '../fake-context.ts';
+import { makeLogLine, makeTempDirectory } from '../log-files.ts';
 
 const message = 'apply request took too long';
 const pattern = matchLogPattern(toLogLine(message)) ?? expect.fail();
@@ -36,4 +39,17 @@ test.each([
 
 test('no line is usual without metrics', () => {
   expect(areLinesUsual(pattern, merge(day), undefined)).toBe(false);
+});
+
+test.each([
+  [10, 'ok'],
+  [0.5, 'warning'],
+])('with a slow request every %f s, the verdict of diagnose clients is %s', async (everySeconds, verdict) => {
+  const lines = Array.from({ length: 300 }, (_, index) => {
+    const ts = new Date(startTimeMs - 1000 * (300 - index) * everySeconds).toISOString();
+    return makeLogLine(0, message, { ts, took: '200ms', request: 'put:<key:"/registry/pods/a/b" >' }, 'warn');
+  });
+  const files = [makeTempDirectory({ 'etcd.log': lines.join('') })];
+  const context = { ...makeFakeContext(monitor.latest ?? expect.fail()), log: { files } };
+  expect((await runToCompletion(clientsDiagnostic, context)).result?.verdict).toBe(verdict);
 });

@@ -11,6 +11,7 @@ import { getInputName } from '../../../system/input/input-files.ts';
 import { capitalize } from '../../../util/strings.ts';
 import { buildDataPart } from './data-part.ts';
 import type { Inputs, OpenedPath } from './read-inputs.ts';
+import type { RecordingPart } from './recording-part.ts';
 import type { TextResults } from './text-readers.ts';
 
 export type CollectedParts = {
@@ -88,6 +89,7 @@ async function assessTexts(inputs: Inputs, texts: TextResults, paths: readonly s
       isAlone: saved === undefined && texts.recordings.length + texts.reports.length + dataPaths.length === 0,
       areAlarmsKnown: saved?.hasAlarmList === true || texts.recordings.some(({ level }) => level !== 'unknown'),
       hasClientErrors: saved?.hasClientErrors === true,
+      latency: findOwnRecording(texts.recordings, context.logPaths, texts.log.read.lastAt)?.latency,
     });
   // Backup scripts put a member list next to the snapshot. It says nothing about health, and is not meant to.
   const isBackupNote = saved?.lacksOnlyHealth && findPaths(saved.files).every((path) => dataPaths.includes(path));
@@ -168,4 +170,15 @@ function buildConflictParts(parts: readonly ReportPart[]): ReportPart[] {
       },
     ],
   }));
+}
+
+/** A bundle is written within this time. */
+const maxBundleMs = 600_000;
+
+/** The recording from the archive or folder of the logs, if it covers their end. */
+function findOwnRecording(recordings: readonly RecordingPart[], logPaths: readonly string[], logEnd = 0) {
+  const [only, ...others] = recordings;
+  const isOwn =
+    only && others.length === 0 && logPaths.every((path) => path === only.path || only.path.startsWith(path));
+  return isOwn && logEnd < only.latency.at + maxBundleMs ? only : undefined;
 }

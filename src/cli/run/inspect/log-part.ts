@@ -5,6 +5,7 @@ import { type LogEvidence, readLogEvidence } from '../../../diagnostics/server-l
 import type { LineStats } from '../../../diagnostics/server-log/line-stats.ts';
 import type { TextWatcher } from '../../../diagnostics/server-log/log-source.ts';
 import { type LogKind, slowRequests } from '../../../diagnostics/server-log/patterns/log-pattern.ts';
+import type { KnownLatency } from '../../../diagnostics/server-log/usual-lines.ts';
 import { isBreached, type Level } from '../../../model/core/severity.ts';
 import { etcdMessage } from '../../../model/files/about-etcd.ts';
 import { formatDiagnosticDetails } from '../../../report/diagnostic-report.ts';
@@ -77,6 +78,8 @@ export type LogContext = {
   readonly areAlarmsKnown: boolean;
   /** Whether the saved output has the warnings of etcdctl, together with the result of its command. */
   readonly hasClientErrors: boolean;
+  /** From the recording that came with the log. */
+  readonly latency: KnownLatency | undefined;
 };
 
 /** Returns undefined if the files say nothing about etcd, or only repeat the saved output. */
@@ -86,7 +89,7 @@ export function buildLogPart(found: LogEvidence, context: LogContext): LogPart |
   const evidence: LogEvidence = found.read.related.length > 0 ? found : { ...found, kinds: new Map(), members: [] };
   // `inspect` lists the skipped files of all readers itself.
   const read = { ...evidence.read, names: evidence.read.etcdLogs, nonLogs: [], unconfirmed: [] };
-  const conclusion = concludeLogs({ ...evidence, read }, createInput(paths));
+  const conclusion = concludeLogs({ ...evidence, read }, createInput(paths), context.latency);
   if (!isRelevant(evidence, conclusion.verdict, context)) return undefined;
   const lacksAlarms = conclusion.verdict === 'ok' && !areAlarmsKnown;
   const result = toDiagnosticResult('logs', {

@@ -1,3 +1,4 @@
+import type { KnownLatency } from '../../../diagnostics/server-log/usual-lines.ts';
 import type { Level } from '../../../model/core/severity.ts';
 import { createMonitor, screenOptions } from '../../../model/monitor.ts';
 import type { ClusterSample } from '../../../model/sample/sample.ts';
@@ -18,8 +19,10 @@ import { formatDayTime } from '../../../util/time.ts';
 
 export { readFileSamples, readSamples } from '../../../collector/recording/read-samples.ts';
 
+export type RecordingPart = ReportPart & { readonly path: string; readonly latency: KnownLatency };
+
 /** `error` says why the recording was not read to its end. */
-export type RecordingResult = { readonly part?: ReportPart | undefined; readonly error?: string | undefined };
+export type RecordingResult = { readonly part?: RecordingPart | undefined; readonly error?: string | undefined };
 
 /** Gives the verdict of `check --replay`. As in a log, a critical problem that has ended is a warning. */
 export async function assessRecording(
@@ -42,7 +45,8 @@ export async function assessRecording(
   }
   const view = monitor.latest;
   if (view === undefined) return { error: error ?? `${name}: the recording has no samples` };
-  return { part: buildPart(view, lastCritical, name, path), error };
+  const latency = { at: view.at, members: view.members.map(({ latency, slowness }) => ({ latency, slowness })) };
+  return { part: { ...buildPart(view, lastCritical, name, path), path, latency }, error };
 }
 
 function buildPart(view: ClusterView, lastCritical: Alert | undefined, name: string, path: string): ReportPart {

@@ -29,10 +29,14 @@ export function parseJsonReport(text: string): readonly SavedResult[] {
 /** Repeats the verdict of a report. `logLevel` is the verdict on the logs that came with it. */
 export function buildReportPart(report: SavedJsonReport, logLevel: Level | undefined): ReportPart | undefined {
   const { name, entry, path, results } = report;
-  const isRepeated = ({ id, level }: SavedResult) =>
-    id === 'logs' && logLevel !== undefined && (level === 'unknown' || levelRank[level] <= levelRank[logLevel]);
   // A bundle runs every diagnostic. Some do not apply to its host, and missing backups are not ill health.
   const isBundle = basename(entry ?? name) === bundleFiles.diagnosticsJson;
+  const logs = results.find(({ id }) => id === 'logs');
+  const isRepeated = ({ id, level }: SavedResult) => {
+    // Up to 0.18, `clients` warned about slow requests that `logs` knew to be usual.
+    if (id === 'clients') return isBundle && level === 'warning' && logLevel === 'ok' && logs?.level === 'ok';
+    return id === 'logs' && logLevel !== undefined && (level === 'unknown' || levelRank[level] <= levelRank[logLevel]);
+  };
   const isAside = ({ id, level }: SavedResult) => isBundle && (level === 'unknown' || id === 'backup');
   const shown = results
     .filter((result) => !isRepeated(result))

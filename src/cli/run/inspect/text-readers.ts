@@ -9,13 +9,13 @@ import {
 } from '../../../inspect/saved/collect.ts';
 import { formatStep } from '../../../model/core/step.ts';
 import { bundleFiles, bundleReports } from '../../../model/files/bundle-layout.ts';
-import type { ReportPart } from '../../../report/files/combined-report.ts';
 import { createFileKindError } from '../../../system/input/file-kinds.ts';
 import { createFailingStream, describeFileError } from '../../../system/input/input-error.ts';
 import type { InputFile } from '../../../system/input/input-files.ts';
 import { decodeText, isText } from '../../../system/input/text.ts';
 import { shorten } from '../../../text/shorten.ts';
 import type { LogReader } from './log-part.ts';
+import type { RecordingPart } from './recording-part.ts';
 import type { SavedJsonReport } from './report-part.ts';
 
 /** `path` is the file or archive on disk. `isNamed` means that the user named this very file. */
@@ -30,7 +30,7 @@ type SeenFile = {
 
 export type TextResults = {
   readonly log: LogEvidence | undefined;
-  readonly recordings: readonly ReportPart[];
+  readonly recordings: readonly RecordingPart[];
   readonly reports: readonly SavedJsonReport[];
   /** The files of the recordings and reports, and those that are listed as unread. */
   readonly used: ReadonlySet<string>;
@@ -72,7 +72,7 @@ export function createTextReaders(paths: readonly string[]): TextReaders {
   const files = new Map<string, SeenFile>();
   const diskPaths = new Map<string, string>();
   const [used, unread] = [new Set<string>(), new Set<string>()];
-  const recordings = new Map<string, { readonly part: ReportPart; readonly number: number }>();
+  const recordings = new Map<string, { readonly part: RecordingPart; readonly number: number }>();
   const reports: SavedJsonReport[] = [];
   let logReader: LogReader | undefined;
   const addUnread = (text: string) => void (unread.size < maxUnread && unread.add(shorten(text)));
