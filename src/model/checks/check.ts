@@ -17,6 +17,8 @@ import type { MemberView } from '../view/view.ts';
 export type Check = CheckTraits & {
   readonly id: CheckId;
   readonly title: string;
+  /** The text of its findings is a measurement or in the past tense, so it needs no `past` form. */
+  readonly hasTimelessText?: true;
   /** For the documentation only, like `thresholdNote`. */
   readonly inputs: string;
   readonly thresholdNote?: string | undefined;

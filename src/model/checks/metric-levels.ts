@@ -4,7 +4,7 @@ import { compareWithUsual } from '../metrics/latency/read-latency.ts';
 import { findLastReading } from '../metrics/read-metric.ts';
 import type { LevelCheck } from '../metrics/registry/entry.ts';
 import { type MetricId, metricIds, metricRegistry } from '../metrics/registry.ts';
-import { findBreachedLevel, hasCustomWarning, hasThresholds } from '../metrics/thresholds.ts';
+import { findBreachedLevel, hasThresholds } from '../metrics/thresholds.ts';
 import { type Check, listMissingReadings, toBreach, type UnmeasuredSubject } from './check.ts';
 import { addStalledWatches } from './load/stalled-watches.ts';
 import { reportUsualLatency } from './usual-latency.ts';
@@ -38,12 +38,11 @@ export function createLevelCheck(metric: AnyMetricId, rule: LevelCheck): Check {
       const usual = compareWithUsual(getReading(member, metric), unit);
       const brief = `${shortTitle} ${formatValue(value, unit)}`;
       const text = `${fullTitle} ${comparison}${usual ? `, ${usual}` : ''}`;
-      const shorter = [usual ? `${brief}, ${usual}` : `${shortTitle} ${comparison}`, brief];
+      const shorter = [...(usual ? [`${brief}, ${usual}`] : []), `${shortTitle} ${comparison}`, brief];
       return { ...breach, unit, text, shorter, remedy: rule.remedy, source: rule.source };
     },
-    evaluate: hasBaseline(metric)
-      ? (facts, { config }) => (hasCustomWarning(config, metric) ? [] : reportUsualLatency(metric, facts))
-      : undefined,
+    hasTimelessText: true,
+    evaluate: hasBaseline(metric) ? (facts, { config }) => reportUsualLatency(metric, facts, config) : undefined,
     unmeasured: (facts, { getLevels }) => (hasThresholds(getLevels(metric)) ? listMissingReadings(facts, metric) : []),
     isInconclusive: (_, member) => inconclusiveReasons.has(member && getReading(member, metric).unknown?.reason),
     formatCleared: ({ min, max, finding: { value = 0, threshold = 0, unit = 'count' } }, after) => {

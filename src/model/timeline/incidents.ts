@@ -6,9 +6,15 @@ import { compareSeverity, type Severity } from '../core/severity.ts';
 import { timings } from '../core/timings.ts';
 import { shiftTimes } from '../history/elapsed-time.ts';
 import type { Cause } from '../view/cause.ts';
-import type { Alert, EventEntry } from '../view/finding.ts';
+import type { Alert, EventEntry, Finding } from '../view/finding.ts';
 import { createDowntimeTracker, downtimeTopic } from './downtime.ts';
-import { describeIncident, type IncidentSummary, markIntermittent, summarizeIncident } from './labels.ts';
+import {
+  describeEndedIncident,
+  describeIncident,
+  type IncidentSummary,
+  markIntermittent,
+  summarizeIncident,
+} from './labels.ts';
 import type { MaintenanceTimeline } from './maintenance.ts';
 import { addEvents, type EntryStore, type OpenEntry, raiseSeverity, type TimelineTick } from './open-entry.ts';
 
@@ -138,13 +144,18 @@ export function createIncidentTracker(entries: EntryStore, maintenances: Mainten
     entry.endedAt = problems.length > 0 ? undefined : view.at;
     if (problems.length === 0) open.delete(entry.topic);
     if (entry.topic === downtimeTopic) updateDowntime(entry, findings, tick);
-    else {
-      const summary = summarizeIncident(causes, findings, summaries.get(entry));
-      summaries.set(entry, summary);
-      const isMeasured = problems.length > 0 && (causes.length > 0 || summary.cause === undefined);
-      const label = describeIncident(isMeasured ? summarizeIncident(causes, findings) : summary);
-      entry.label = intermittent.has(entry) ? markIntermittent(label) : label;
-    }
+    else updateLabel(entry, causes, findings);
+  }
+
+  function updateLabel(entry: OpenEntry, causes: readonly Cause[], findings: readonly Finding[]): void {
+    const summary = summarizeIncident(causes, findings, summaries.get(entry));
+    summaries.set(entry, summary);
+    const isMeasured = causes.length > 0 || summary.cause === undefined;
+    const label =
+      entry.endedAt === undefined
+        ? describeIncident(isMeasured ? summarizeIncident(causes, findings) : summary)
+        : describeEndedIncident(summary);
+    entry.label = intermittent.has(entry) ? markIntermittent(label) : label;
   }
 
   function shiftClock(ms: number): void {

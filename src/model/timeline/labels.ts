@@ -92,7 +92,7 @@ const fixedLabels: Readonly<Partial<Record<CauseId, EntryLabel>>> = {
   },
 };
 
-/** For example, "cp-2, cp-3: slow disk, WAL fsync p99 24 ms > 10 ms". It has no tense, as it outlives the incident. */
+/** For example, "cp-2, cp-3: slow disk, WAL fsync p99 24 ms > 10 ms". */
 export function describeIncident({ cause, names, findings }: IncidentSummary): EntryLabel {
   const sorted = [...new Set(names)].sort();
   const memberPrefix =
@@ -120,6 +120,21 @@ export function describeIncident({ cause, names, findings }: IncidentSummary): E
   const [text = short, ...shorter] = [...(both ?? []), ...listForms(first)].map((variant) => lead + variant);
   return { text, shorter, ...label };
 }
+
+/** Findings and headlines are in the present tense, so an incident that is over keeps only titles and past forms. */
+export function describeEndedIncident({ cause, names, findings }: IncidentSummary): EntryLabel {
+  const toPast = (finding: Finding): Finding => {
+    const { text, shorter = [text] } = findPastForm(finding) ?? { text: getCheckTitle(finding.check) };
+    return { ...finding, text, shorter };
+  };
+  if (cause === undefined) return describeIncident({ cause, names, findings: findings.map(toPast) });
+  const past = findings.filter(findPastForm).map(toPast);
+  const label = describeIncident({ cause, names, findings: past });
+  return past.length > 0 || fixedLabels[cause.cause] ? label : { ...label, text: label.short };
+}
+
+const findPastForm = (finding: Finding): Message | undefined =>
+  finding.past ?? (findCheck(finding.check)?.hasTimelessText && finding);
 
 /** The duration of a problem that came and went includes the pauses, so every form of its label says so. */
 export function markIntermittent(label: EntryLabel): EntryLabel {

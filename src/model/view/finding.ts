@@ -1,5 +1,6 @@
 import type { Unit } from '../../util/format.ts';
 import type { CheckId } from '../core/check-id.ts';
+import type { Message } from '../core/message.ts';
 import type { UnknownValue } from '../core/reading.ts';
 import type { Severity } from '../core/severity.ts';
 import type { Step } from '../core/step.ts';
@@ -36,6 +37,8 @@ export type Finding = {
   readonly text: string;
   /** Shorter forms of `text`, longest first. */
   readonly shorter?: readonly string[] | undefined;
+  /** Replaces a `text` in the present tense on the timeline, once the problem is over. */
+  readonly past?: Message | undefined;
   /** Details that support `text`, shown if no cause explains the finding. */
   readonly evidence?: readonly string[] | undefined;
   /** It names the reason for failing requests, so it ranks like a cause. */

@@ -17,7 +17,7 @@ const supportChecks = ['apply-lag', 'linearizable-read'] as const;
 /** A member responds and votes, but its clients wait. This is the symptom, so a cause with evidence outranks it. */
 export const notServing: CauseDefinition = {
   id: 'not-serving',
-  title: 'clients wait',
+  title: 'waiting clients',
   lacksReason: true,
   isTitleRedundant: true,
   pastState: 'kept its clients waiting',

@@ -25,6 +25,7 @@ export function addStalledWatches(check: Check): Check {
         hasLasted: true,
         text: `watches have been behind for ${formatObservedDuration(moment, seconds)} (${formatInteger(value)} of ${total} now)`,
         shorter: ['watches are behind'],
+        past: { text: 'watches fell behind' },
         evidence: ['either a client has stopped reading its events, or etcd is not sending them'],
         remedy:
           'Look for a client that is frozen or has stopped reading, and restart it. If there is none, check the log of this member.',

@@ -46,6 +46,7 @@ export const unusualWritesCheck: Check = {
       text: writer
         ? `${describeWriter(writer)} (${now} total, usually ${baseline})`
         : `write rate ${now}${sameKeysSuffix}, usually ${baseline}`,
+      past: { text: `write rate ${now}, usually ${baseline}${writer?.writer ? `, mostly by ${writer.writer}` : ''}` },
       remedy: 'Find the client (etcdoc diagnose writers), and throttle or stop it.',
       source: "this cluster's earlier write rate",
     };
@@ -109,6 +110,7 @@ const loadThresholds = { info: 1000, warning: 8000 };
 export const writeLoadCheck: Check = {
   id: 'write-load',
   title: 'write load',
+  hasTimelessText: true,
   alertText: 'the write rate is high',
   alertRemedy: 'Run etcdoc diagnose writers on an etcd node to find the client.',
   unit: 'perSecond',

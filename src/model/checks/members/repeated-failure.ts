@@ -21,6 +21,7 @@ export const repeatedFailureCheck: Check = {
     return {
       severity: 'warning',
       text: isLooping ? describeRestarts(moment, id) : `dropped out ${countEpisodes(moment, series)}`,
+      past: { text: isLooping ? 'kept restarting' : `dropped out ${countEpisodes(moment, series)}` },
       remedy: sharedRemedies['member-down'],
       source: 'the same member failed again within minutes',
     };

@@ -95,6 +95,7 @@ function checkHeartbeats(moment: Moment, member: MemberView, facts: Facts): Chec
     value: peers.length,
     unit: 'count',
     text: `receives nothing from ${joinLabelsWithCommas(peers)}, although both follow the leader`,
+    past: { text: `received nothing from ${joinLabelsWithCommas(peers)}` },
     remedy: peerRemedy,
     source: 'etcd_network_peer_received_bytes_total: link heartbeats',
   };

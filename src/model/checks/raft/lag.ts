@@ -108,6 +108,7 @@ export const noNewEntryCheck: Check = {
       severity: describeIncomingSnapshot(member) ? 'warning' : breach.severity,
       unit: 'seconds',
       text: `has stored no new entry for ${formatObservedDuration(moment, breach.value)}${lag ? ` (lag ${formatCount(lag)})` : ''} while the others advance`,
+      past: { text: `stored no new entry for ${formatObservedDuration(moment, breach.value)}` },
       remedy:
         'Check its disk, and whether large packets from the leader reach it. Do not take another voter down: this one does not count toward quorum.',
       source: "a healthy voter's raft log advances with the leader's",
@@ -140,6 +141,7 @@ export const applyLagCheck: Check = {
       severity: describeIncomingSnapshot(member) ? 'warning' : breach.severity,
       unit: 'seconds',
       text: `is ${formatObservedDuration(moment, breach.value)} behind in applying entries`,
+      past: { text: `was ${formatObservedDuration(moment, breach.value)} behind in applying entries` },
       remedy: "Check this member's log, disk and CPU. Do not take another voter down: this one serves no requests.",
       source: 'a member responds to a write or a linearizable read only after it has applied all earlier entries',
     };
@@ -160,11 +162,13 @@ export const nothingCommittedCheck: Check = {
   evaluate: ({ commitsStalledSince, at, leader }, { moment }) => {
     if (commitsStalledSince === undefined) return [];
     const seconds = (at - commitsStalledSince) / 1000;
+    const pending = leader.name === undefined ? '' : `${leader.name} has pending writes, but `;
     return {
       severity: 'critical',
       value: seconds,
       unit: 'seconds',
-      text: `${leader.name ?? 'the leader'} has pending writes, but nothing has been committed for ${formatObservedDuration(moment, seconds)}`,
+      text: `${pending}nothing has been committed for ${formatObservedDuration(moment, seconds)}`,
+      past: { text: `nothing was committed for ${formatObservedDuration(moment, seconds)}` },
       remedy: "Check the followers' disks, and whether large packets from the leader reach them.",
       source: 'a write is committed when a quorum has stored it',
     };

@@ -47,6 +47,7 @@ function reportReads({ id, sample }: MemberView, { moment, getLevels }: CheckCon
       severity: 'critical',
       text: `linearizable read failed: ${sample.linearizable?.error?.text}`,
       shorter: ['linearizable read failed', 'read failed'],
+      past: { text: 'linearizable read failed', shorter: ['read failed'] },
       remedy: 'Check the log of this member and its connection to the leader: its clients wait or fail.',
       source,
     };
@@ -61,6 +62,7 @@ function reportReads({ id, sample }: MemberView, { moment, getLevels }: CheckCon
     unit: 'seconds',
     text: `linearizable ${brief}${isWaiting ? '' : ` > ${formatSeconds(breach.threshold)}`}`,
     shorter: [brief],
+    past: { text: `read took ${isWaiting ? 'over ' : ''}${formatSeconds(value)}` },
     remedy: "Check the leader's disk and load, and this member's connection to it.",
     source,
   };
@@ -78,10 +80,12 @@ function reportSharedWait(facts: Facts, context: CheckContext): CheckFinding | [
   const [fastest] = readers.toSorted((a, b) => confirmReadDelay(moment, a.id) - confirmReadDelay(moment, b.id));
   const finding = fastest && reportReads(fastest, context);
   if (finding === undefined) return [];
-  const brief = `no ${readers.includes(leader) ? 'member' : 'follower'} serves reads in time`;
+  const none = `no ${readers.includes(leader) ? 'member' : 'follower'}`;
+  const brief = `${none} serves reads in time`;
+  const past = { text: `${none} served reads in time` };
   return {
     ...finding,
-    ...(readers.length > 1 && { text: `${brief} (${finding.shorter?.[0]})`, shorter: [brief] }),
+    ...(readers.length > 1 && { text: `${brief} (${finding.shorter?.[0]})`, shorter: [brief], past }),
     remedy: `Check the log, disk and peer network of the leader ${leader.label}: every read waits for it.`,
   };
 }

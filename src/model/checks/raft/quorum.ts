@@ -83,6 +83,7 @@ export const quorumMarginCheck: Check = {
       text: isBelowQuorum
         ? `only ${healthy} of ${voters} voters are healthy${unknownSuffix}, ${needed} needed`
         : `one more failure stops all writes: ${healthy} of ${voters} voters healthy${unknownSuffix}`,
+      past: { text: `only ${healthy} of ${voters} voters were healthy${unknownSuffix}` },
       remedy: 'Bring the missing voter back before any other maintenance. Do not stop another member.',
       source: 'etcd fault tolerance: (n-1)/2 failures',
     };
@@ -131,6 +132,7 @@ export const noLeaderCheck: Check = {
       value: seconds,
       unit: 'seconds',
       text: `has seen no leader for ${formatObservedDuration(moment, seconds)} while the others follow ${leader.name ?? 'one'}`,
+      past: { text: `saw no leader for ${formatObservedDuration(moment, seconds)}` },
       remedy:
         "Check this member's peer network in both directions, and its peer certificate. Do not restart anything yet.",
       source: 'etcd mixin etcdNoLeader',

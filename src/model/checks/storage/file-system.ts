@@ -32,6 +32,7 @@ export const diskSpaceCheck: Check = {
       value: free,
       unit: 'bytes',
       text: `disk is ${free < mebibyte ? 'full' : 'almost full'}: ${formatBytes(free)} free`,
+      past: { text: `disk had only ${formatBytes(free)} free` },
       remedy: 'Free space on the disk of its data directory. Do not delete anything under member/.',
       source: 'etcd needs 64 MB for each new WAL file, and exits without it',
     };

@@ -16,6 +16,7 @@ export const defragInFlightCheck: Check = {
     return {
       severity: 'warning',
       text: 'is being defragmented; its clients are blocked until it finishes',
+      past: { text: 'was defragmented, which blocked its clients' },
       remedy: sharedRemedies['defrag-in-flight'],
       source: 'etcd_disk_defrag_inflight',
     };
