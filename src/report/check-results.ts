@@ -22,14 +22,12 @@ export type CheckResult = {
 
 /** Returns a result for every check, in definition order. */
 export function listCheckResults(view: ClusterView, disabled: ReadonlyMap<CheckId, string> = new Map()): CheckResult[] {
+  const byCheck = Map.groupBy(view.unmeasured ?? [], ({ check }) => check);
+  const areAllDown = view.members.every(({ access }) => access === 'down');
   return listChecks(view.levelOverrides).map((check) => {
     const offReason = disabled.get(check.id) ?? (isThresholdMissing(check, view) ? 'no threshold is set' : undefined);
     if (offReason !== undefined) return { check, state: 'off', unmeasured: [], offReason };
-    const reported = (view.unmeasured ?? []).filter((entry) => entry.check === check.id);
-    const unmeasured =
-      reported.length === 0 && view.members.every(({ access }) => access === 'down')
-        ? [toUnreachable(check, findDenialReason(view))]
-        : reported;
+    const unmeasured = byCheck.get(check.id) ?? (areAllDown ? [toUnreachable(check, findDenialReason(view))] : []);
     const state = deriveCheckState(check.id, view, unmeasured);
     const notApplicable = state === 'pass' ? check.notApplicable?.(view.members, view) : undefined;
     return notApplicable === undefined

@@ -73,6 +73,8 @@ export function formatJson(value: unknown, indent?: number): PrintableText {
 
 /** Applies the escaping of `formatJson` to a chunk of a streamed document. */
 export function cleanJson(chunk: string): PrintableText {
+  // Most documents are plain ASCII, which is much faster to test for.
+  if (!/[^\n -~]/.test(chunk)) return chunk as PrintableText;
   return chunk.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}\p{Co}]/gu, (character) =>
     character === '\n' ? character : escapeCodeUnits(character),
   ) as PrintableText;

@@ -60,11 +60,14 @@ export function assessDrains(
   connection?: ConnectionSettings,
 ): DrainAssessment[] {
   const commands = createCommands(distribution, connection, facts);
-  return facts.members.map((member) => assessDrain(facts, member, commands));
+  return listDrains(facts).map((drain) => (drain.answer === 'after' ? addLeaderMove(drain, facts, commands) : drain));
 }
 
 /** `assessDrains` without a distribution. Cached, because the headline and the header need it on every frame. */
-export const listDrains = memoizeRecent((facts: Facts): readonly DrainAssessment[] => assessDrains(facts), 1);
+export const listDrains = memoizeRecent(
+  (facts: Facts): readonly DrainAssessment[] => facts.members.map((member) => assessDrain(facts, member)),
+  1,
+);
 
 export function assessDrain(facts: Facts, member: MemberView, commands?: Commands): DrainAssessment {
   const { id: memberId, label, role, sample } = member;
@@ -79,7 +82,7 @@ export function assessDrain(facts: Facts, member: MemberView, commands?: Command
     conditions,
     blockers,
     caveats: blockers.length > 0 ? [] : listCaveats(conditions),
-    ignorable: listIgnorable(conditions),
+    ignorable: blockers.length > 0 ? listIgnorable(conditions) : [],
   };
   const [main] = blockers;
   if (main !== undefined) {
@@ -102,11 +105,17 @@ export function assessDrain(facts: Facts, member: MemberView, commands?: Command
   const reasons = [explainApproval(context)];
   if (!subject.leader)
     return { ...subject, answer: 'yes', reasons, brief: reasons[0] ?? '', first: [], isTransient: true };
-  const successor = pickSuccessor(facts);
-  const move = successor && (commands ?? createCommands(undefined, undefined, facts)).moveLeader(successor);
   const brief = 'it is the leader; move the leader first to avoid an election';
-  const first = [move ?? 'move the leader to another voter'];
-  return { ...subject, answer: 'after', reasons: [brief, ...reasons], brief, first, isTransient: false };
+  return addLeaderMove(
+    { ...subject, answer: 'after', reasons: [brief, ...reasons], brief, first: [], isTransient: false },
+    facts,
+    commands ?? createCommands(undefined, undefined, facts),
+  );
+}
+
+function addLeaderMove(drain: DrainAssessment, facts: Facts, commands: Commands): DrainAssessment {
+  const successor = pickSuccessor(facts);
+  return { ...drain, first: [successor ? commands.moveLeader(successor) : 'move the leader to another voter'] };
 }
 
 /** The answer of `listDrains` for one member. */
@@ -140,14 +149,15 @@ function rank({ id, answer, isTransient }: Refusal): number {
 const isNotable = ({ id, brief }: Caveat): boolean => id !== 'not-checked' || brief !== undefined;
 
 function listCaveats(conditions: readonly CheckedCondition[]): readonly string[] {
-  const texts = conditions.flatMap(({ id, results, ignored }) => [
-    ...ignored.map(({ brief, reason }) => `ignored (${id}): ${brief ?? reason}`),
-    ...results.flatMap((result) => (result.answer === 'note' && isNotable(result) ? result.reason : [])),
-    ...results.flatMap((result) =>
-      id === 'latency' && result.answer === 'yes' && !result.isRoutine ? result.reason : [],
-    ),
-  ]);
-  return [...new Set(texts)];
+  const texts = new Set<string>();
+  for (const { id, results, ignored } of conditions) {
+    for (const { brief, reason } of ignored) texts.add(`ignored (${id}): ${brief ?? reason}`);
+    for (const result of results) {
+      const isLatencyNote = id === 'latency' && result.answer === 'yes' && !result.isRoutine;
+      if (isLatencyNote || (result.answer === 'note' && isNotable(result))) texts.add(result.reason);
+    }
+  }
+  return [...texts];
 }
 
 function listIgnorable(conditions: readonly CheckedCondition[]): readonly IgnorableReason[] {

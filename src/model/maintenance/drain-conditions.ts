@@ -97,13 +97,16 @@ export function checkDrainConditions(context: DrainContext): readonly CheckedCon
   const obstacle = findObstacle(context);
   if (member.state.kind === 'never-started' && obstacle?.id !== 'unreachable') return [];
   const rows = drainConditions.filter(({ isForLearners }) => isForLearners || isVoter(member));
-  const objected = rows.map((row) => conclude(context, row, listObjections(context, row, obstacle)));
-  const isRefused = objected.some(({ blockers }) => blockers.length > 0);
-  return objected.map((condition) => {
-    if (condition.results.length > 0) return condition;
-    const result = rules[condition.id].prove(context);
+  const objected = rows.map((row) => {
+    const objections = listObjections(context, row, obstacle);
+    return { row, condition: objections.length > 0 ? conclude(context, row, objections) : undefined };
+  });
+  const isRefused = objected.some(({ condition }) => condition !== undefined && condition.blockers.length > 0);
+  return objected.map(({ row, condition }) => {
+    if (condition) return condition;
+    const result = rules[row.id].prove(context);
     // After a refusal, a missing proof is only a consequence, so it is not reported as another blocker.
-    return conclude(context, condition, [isRefused && closesGate(result) ? markUnchecked(result.reason) : result]);
+    return conclude(context, row, [isRefused && closesGate(result) ? markUnchecked(result.reason) : result]);
   });
 }
 
