@@ -1,5 +1,5 @@
 import { formatCauseNote } from '../model/causes/causes.ts';
-import { hasNoQuota, type Reading } from '../model/core/reading.ts';
+import { getShownValue, hasNoQuota, type Reading } from '../model/core/reading.ts';
 import { getSeverityMarker, severityLabels } from '../model/core/severity.ts';
 import { type MetricId, metricRegistry } from '../model/metrics/registry.ts';
 import { explainFailedSetup } from '../model/view/failed-discovery.ts';
@@ -158,7 +158,9 @@ export function formatMemberUrls(view: ClusterView): string {
     .join('');
 }
 
-function formatReadingCell(id: MetricId, { value, level, unknown }: Reading): string {
+function formatReadingCell(id: MetricId, reading: Reading): string {
+  const { level, unknown } = reading;
+  const value = getShownValue(reading);
   if (hasNoQuota({ unknown })) return 'none';
   if (value === undefined) return unknown?.reason === 'collecting' ? '...' : '-';
   return formatValue(value, metricRegistry[id].unit) + getSeverityMarker(level);

@@ -9,7 +9,7 @@ import { createPaneContext, type Frame } from './frame.ts';
 import { DemoBanner } from './header/demo-banner.tsx';
 import { Header, selectHeader } from './header/header.tsx';
 import { Connecting, Status } from './header/status.tsx';
-import { hasFooter, type Layout } from './layout.ts';
+import { countFooterRows, hasFooter, type Layout } from './layout.ts';
 import { Members, selectMembers } from './members/members.tsx';
 import { Overlay } from './overlays/overlays.tsx';
 import type { PaneContext } from './pane.ts';
@@ -53,7 +53,11 @@ function Panes({ frame }: FrameProps): ReactElement {
   return (
     <Box flexDirection="column" height={rows} overflow="hidden">
       <Box flexDirection="column" flexGrow={1}>
-        {layout === undefined ? <Status frame={frame} rows={rows - 1} /> : <Body frame={frame} layout={layout} />}
+        {layout === undefined ? (
+          <Status frame={frame} rows={rows - countFooterRows(frame.state, columns)} />
+        ) : (
+          <Body frame={frame} layout={layout} />
+        )}
       </Box>
       <Footer {...selectFooter(frame)} />
     </Box>

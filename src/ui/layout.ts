@@ -1,8 +1,9 @@
+import { measureWidth } from '../text/width.ts';
 import { clamp } from '../util/math.ts';
 import { layOutStacks, type Stack, type StackNeeds } from './stacks.ts';
-import type { PaneId, UiState } from './state.ts';
+import { getOpenPrompt, type PaneId, type UiState } from './state.ts';
 
-/** The rows of each part of the screen, from the top. The footer takes the last row. */
+/** The rows of each part of the screen, from the top. The footer takes the rest. */
 export type Layout = {
   /** The header includes the blank line below it. */
   readonly header: number;
@@ -31,6 +32,13 @@ const minSize = { columns: 56, rows: 9 };
 /** From this size on, a terminal has a footer and can show overlays, even if it has no room for the table. */
 export const hasFooter = (columns: number, rows: number): boolean => columns >= 40 && rows >= 6;
 
+/** The first two keys of every footer fit into this. */
+export const minKeyColumns = 'Esc back   q quit'.length;
+
+/** A message that leaves no room for keys gets its own row. */
+export const countFooterRows = (state: UiState, columns: number): number =>
+  state.message && !getOpenPrompt(state) && measureWidth(state.message.text) + 2 + minKeyColumns > columns ? 2 : 1;
+
 const minDiagnosticRows = 4;
 
 /**
@@ -43,7 +51,7 @@ export function computeLayout(columns: number, rows: number, needs: LayoutNeeds,
   const isSmall = columns < minSize.columns || rows < minSize.rows;
   if (isSmall && !(hasFooter(columns, rows) && (hasOverlay || state.zoomed))) return undefined;
   const header = isSmall ? 1 : (state.hasFullHeader ? 2 : 1) + Number(needs.hasProceedLine) + Number(rows >= 12);
-  const body = rows - header - 1;
+  const body = rows - header - countFooterRows(state, columns);
   const empty: Layout = { header, table: 0, tableGap: 0, alerts: 0, alertsGap: 0, overlay: 0, stacks: [] };
 
   if (overlay.kind === 'diagnostic' && overlay.question === undefined && !isSmall) {

@@ -62,7 +62,7 @@ export function findCell(terminal: Terminal, text: string): Cell | undefined {
 /** Lists which of the four always-visible parts are missing. During maintenance, the table is one line lower. */
 export function listMissingPanes(screen: string): string[] {
   const lines = screen.split('\n');
-  const shift = Number(/^ (YES|NOT YET|WAIT|NO|UNKNOWN|DONE) /.test(lines[1] ?? ''));
+  const shift = Number(lines[1]?.startsWith(' Go on? ') === true);
   const head = lines[3 + shift] ?? '';
   const found = {
     table: /^ {2}(MEMBER|\+\d+) /.test(head),

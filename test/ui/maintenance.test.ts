@@ -54,9 +54,9 @@ test("shows the untruncated message when a member's node is not found", () => {
 });
 
 test('YES clears when samples stop arriving', () => {
-  expect(renderScreenText(createFrameBuilder(simulateReboots(180))(80, 24))).toMatch(/^ YES +c is next/m);
+  expect(renderScreenText(createFrameBuilder(simulateReboots(180))(80, 24))).toMatch(/^ Go on\? +YES +c is next/m);
   expect(renderScreenText(createFrameBuilder(simulateReboots(180), 60_000)(80, 24))).toMatch(
-    /^ WAIT +The last sample is stale/m,
+    /^ Go on\? +WAIT +The last sample is stale/m,
   );
 });
 

@@ -34,7 +34,9 @@ export function formatProblemDetails(view: ClusterView, brief: Brief, verbose: b
   const { source } = brief.diagnosis;
   // The main cause comes first, so that its steps follow those of the brief report.
   const causes = view.causes.toSorted((a, b) => Number(b === source) - Number(a === source));
-  const findings = view.findings.filter((finding) => verbose || !causes.some((cause) => isEvidenceOf(cause, finding)));
+  // The brief report has a note about the usual latency.
+  const isNew = (finding: Finding) => !finding.isUsual && !causes.some((cause) => isEvidenceOf(cause, finding));
+  const findings = view.findings.filter((finding) => verbose || isNew(finding));
   return {
     causes: causes.map((cause) => formatCause(cause, context)).join(''),
     findings: formatFindings(

@@ -1,8 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import { memo, type ReactElement } from 'react';
-import type { Reading } from '../../model/core/reading.ts';
+import { getShownValue, type Reading } from '../../model/core/reading.ts';
 import { isBreached } from '../../model/core/severity.ts';
 import { type AnyMetricId, getMetric, getReading } from '../../model/metrics/custom-metrics.ts';
+import { compareWithUsual } from '../../model/metrics/latency/read-latency.ts';
+import type { Levels } from '../../model/metrics/registry/entry.ts';
 import { findBreachedLevel, getMetricLevels } from '../../model/metrics/thresholds.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import { formatCount, type Unit } from '../../util/format.ts';
@@ -12,10 +14,10 @@ import type { PaneId } from '../state.ts';
 import { describeGap, formatRounded } from '../widgets/format.ts';
 import { Lines } from '../widgets/lines.tsx';
 import { appendDetails, cell, drawTitle, row, sanitize, span, type TitleDetail } from '../widgets/row.ts';
-import { type BarSource, type Bars, drawBars, hasNoBars, selectBars } from './bars.ts';
+import { type BarSource, type Bars, drawBars, fitBarScale, hasNoBars, selectBars } from './bars.ts';
 import { selectTimeScale } from './charts.ts';
 import type { TimeScale } from './time-scale.ts';
-import { findHighest, fitLinearScale, fitStripScale, stepsPerRow, type ValueScale } from './value-scales.ts';
+import { findHighest, fitLinearScale, stepsPerRow, type ValueScale } from './value-scales.ts';
 
 export type MetricChart = { readonly pane: PaneId; readonly metric: AnyMetricId; readonly title: string };
 
@@ -48,8 +50,8 @@ export const Strips = memo(function Strips({ area, plot }: Omit<StripChartProps,
 function drawStrips({ strips, time, scale, unit }: StripPlot, { columns, display }: Area): Line[] {
   const marginColumns = columns - time.columns - 1;
   const threshold = scale.kind === 'log' ? scale.threshold : undefined;
-  // The threshold lies between two rows. Its label is on the upper one.
-  const thresholdRow = threshold && (scale.steps - threshold.step) / stepsPerRow - 1;
+  // If the threshold lies between two rows, its label is on the upper one.
+  const thresholdRow = threshold && Math.ceil(scale.steps / stepsPerRow) - threshold.step / stepsPerRow - 1;
   const thresholdLabel = threshold ? `>${formatRounded(threshold.value, unit)}` : '';
   return strips.flatMap(({ label, bars, note }, position) =>
     drawBars(bars, time, scale, display).map((spans, index, { length }) => {
@@ -82,13 +84,19 @@ export function selectStrips(context: PaneContext, chart: MetricChart): StripCha
     return { label: member.label, bars, note: note === status.variants[0] ? undefined : note };
   });
   const { unit } = getMetric(view, metric);
-  const values = strips.flatMap(({ bars }) => bars.trend.values);
+  const values = strips.flatMap(({ bars }) => bars.values);
   const height = Math.max(1, Math.floor((rows - 1) / Math.max(1, strips.length)));
   const scale = state.autoScale
     ? fitLinearScale(values, height)
-    : fitStripScale(values, height, unit, getMetricLevels(view, metric));
+    : fitBarScale(
+        strips.map(({ bars }) => bars),
+        height,
+        unit,
+      );
   const spans = drawTitle(context, chart.pane, sanitize(title, display));
-  const details = [status, ...describeScale(scale, findHighest(values), unit)];
+  const peak = findHighest(values);
+  const isPeakDrawn = peak === findHighest(strips.map(({ bars }) => bars.peak));
+  const details = [status, ...describeScale(scale, peak, unit).slice(0, isPeakDrawn ? 2 : 1)];
   return {
     area: pickArea(context),
     title: appendDetails(spans, details, columns),
@@ -135,7 +143,10 @@ function describeReadings(context: PaneContext, metric: AnyMetricId, sources: re
   const levels = getMetricLevels(view, metric) ?? {};
   const format = (value: number) => formatRounded(value, getMetric(view, metric).unit);
   const measured = sources
-    .flatMap(({ member, reading }) => (reading.value === undefined ? [] : { member, reading, value: reading.value }))
+    .flatMap(({ member, reading }) => {
+      const value = getShownValue(reading);
+      return value === undefined ? [] : { member, reading, value };
+    })
     .toSorted((a, b) => (levels.below ? a.value - b.value : b.value - a.value));
   const worst = measured.find(({ reading }) => isBreached(reading.level)) ?? measured[0];
   if (worst === undefined) {
@@ -148,16 +159,27 @@ function describeReadings(context: PaneContext, metric: AnyMetricId, sources: re
   if (threshold === undefined) return { variants: [`now up to ${format(value)} (${name})`], tone: 'dim' };
   const breachText = `${levels.below ? 'under' : 'over'} ${format(threshold)}`;
   if (isBreached(reading.level)) {
-    const breach = `${name}: ${format(value)} ${levels.below ? '<' : '>'} ${format(threshold)}`;
-    return { variants: [breach, `${name}: ${format(value)}`], tone: reading.level };
+    const comparison = formatComparison(reading, getMetric(view, metric).unit, levels);
+    return { variants: [`${name}: ${format(value)}${comparison}`, `${name}: ${format(value)}`], tone: reading.level };
   }
-  if (findBreachedLevel(value, levels))
-    return { variants: explainExcess(reading, name, breachText, observationNames[metric] ?? 'calls'), tone: 'dim' };
+  if (findBreachedLevel(value, levels)) {
+    const variants = isAsUsual(reading)
+      ? [`up to ${format(value)}, as usual`, 'as usual']
+      : explainExcess(reading, name, breachText, observationNames[metric] ?? 'calls');
+    return { variants, tone: 'dim' };
+  }
   const unknown = sources.length - measured.length;
   const withinText = `${levels.below ? 'over' : 'under'} ${format(threshold)}`;
   const variants = unknown === 0 ? [`now ${withinText}`] : [`${unknown} of ${sources.length} not measured`];
   return { variants, tone: 'dim' };
 }
+
+function formatComparison(reading: Reading, unit: Unit, { warning, critical = 0, below }: Levels): string {
+  const usual = compareWithUsual(reading, unit);
+  return usual ? `, ${usual}` : ` ${below ? '<' : '>'} ${formatRounded(warning ?? critical, unit)}`;
+}
+
+const isAsUsual = ({ level, usual, steady }: Reading): boolean => level === 'ok' && (usual ?? steady) !== undefined;
 
 const observationNames: Readonly<Partial<Record<AnyMetricId, string>>> = {
   walFsyncP99: 'fsyncs',
@@ -165,12 +187,11 @@ const observationNames: Readonly<Partial<Record<AnyMetricId, string>>> = {
 };
 
 function explainExcess(
-  { slow, observations, level, usual }: Reading,
+  { slow, observations, usual }: Reading,
   name: string,
   breachText: string,
   noun: string,
 ): string[] {
-  if (level === 'ok' && usual !== undefined) return [`${breachText}, as usual`, 'as usual'];
   if (slow === undefined || observations === undefined)
     return [`${name} is ${breachText}, not confirmed`, 'not confirmed'];
   // The threshold can lie inside a histogram bucket, whose observations can be on either side.

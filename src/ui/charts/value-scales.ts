@@ -57,7 +57,8 @@ export function fitRateScale(values: BucketValues, rows: number): LinearScale {
 }
 
 function fitLogScale(values: BucketValues, rows: number, { warning, critical = 0, below }: Levels): LogScale {
-  const steps = rows * stepsPerRow;
+  // The top step stays empty, so that the strips of two members do not merge.
+  const steps = rows * stepsPerRow - 1;
   const positive = listFinite(values).filter((value) => value > 0);
   const value = below ? 0 : (warning ?? critical);
   if (!(value > 0)) {
@@ -66,8 +67,8 @@ function fitLogScale(values: BucketValues, rows: number, { warning, critical = 0
   }
   const min = roundDown(Math.min(value / 20, ...positive));
   const max = roundUp(Math.max(critical > value ? critical : 10 * value, ...positive), logMantissas);
-  // A single row keeps healthy values low, so that the rows of a table do not touch.
-  const usualStep = rows === 1 ? 3 : steps - stepsPerRow * Math.max(1, Math.floor(rows / 3));
+  // Healthy values take at most a third of the height.
+  const usualStep = rows < 3 ? 2 * rows : stepsPerRow * Math.floor(rows / 3);
   // Only a single row can be too low for a wide range. The threshold then has to move.
   const step = clamp(usualStep, countNeededSteps(value / min), steps - countNeededSteps(max / value));
   return { kind: 'log', steps, min, max, threshold: { value, step: clamp(step, 1, steps - 1) } };

@@ -40,9 +40,12 @@ type VerdictProps = {
 
 type VerdictLayout = { readonly text: string; readonly corner: readonly Span[] };
 
-/** During a maintenance both badges are as wide as the longest word, so that nothing moves from step to step. */
-const badgeColumns = 'MAINTENANCE'.length;
+/** During a maintenance each badge is as wide as its longest word, so that nothing moves from step to step. */
+const badgeColumns = { state: 'MAINTENANCE'.length, proceed: 'NOT YET'.length };
 const minColumnsForPadding = 72;
+
+/** Keeps the two badges from reading as one phrase. */
+const question = span(' Go on? ');
 
 const proceedTones: Readonly<Record<MaintenanceSignal['word'], Tone>> = {
   GO: 'badge-ok',
@@ -111,8 +114,11 @@ export function drawHeader({ area, verdict, signal, summary }: HeaderProps): Lin
   if (signal) {
     const badge = drawProceedBadge(signal, columns, signal.isPast);
     const variants = listForms(signal).map((text) => ` ${sanitize(text, display)}`);
-    const text = variants.find((variant) => measureWidth(badge.text + variant) <= columns) ?? variants.at(-1) ?? '';
-    lines.push(row(columns, [badge, span(text, 'bold')]));
+    const text =
+      variants.find((variant) => measureWidth(question.text + badge.text + variant) <= columns) ??
+      variants.at(-1) ??
+      '';
+    lines.push(row(columns, [question, badge, span(text, 'bold')]));
   }
   if (summary === undefined) return lines;
   const { tone, counter, counterTone } = summary;
@@ -216,18 +222,18 @@ function listCorners(
 /** Generated context names end with the name of the cluster. */
 const maxContextLength = 28;
 
-const padBadge = (word: string, columns: number): string =>
-  ` ${word.padEnd(columns < minColumnsForPadding ? 0 : badgeColumns)} `;
+const padBadge = (word: string, width: number, columns: number): string =>
+  ` ${word.padEnd(columns < minColumnsForPadding ? 0 : width)} `;
 
 /** A past moment's badge has no color, so that nobody acts on it. */
 function drawProceedBadge(signal: MaintenanceSignal, columns: number, isPast: boolean): Span {
   const tone = signal.answer === 'after' ? 'badge-caution' : proceedTones[signal.word];
-  return span(padBadge(formatSignal(signal), columns), isPast ? 'badge-unknown' : tone);
+  return span(padBadge(formatSignal(signal), badgeColumns.proceed, columns), isPast ? 'badge-unknown' : tone);
 }
 
 export function drawStateBadge(
   { badge: { label, color }, goOn }: Pick<Diagnosis, 'badge' | 'goOn'>,
   columns: number,
 ): Span {
-  return span(padBadge(label, goOn ? columns : 0), badgeTones[color]);
+  return span(padBadge(label, badgeColumns.state, goOn ? columns : 0), badgeTones[color]);
 }

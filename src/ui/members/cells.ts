@@ -1,5 +1,5 @@
 import { defaultWindowSeconds } from '../../model/core/option-values.ts';
-import { hasNoQuota, type Reading } from '../../model/core/reading.ts';
+import { getShownValue, hasNoQuota, type Reading } from '../../model/core/reading.ts';
 import { getSeverityMarker, isBreached } from '../../model/core/severity.ts';
 import {
   isMaintenanceOpen,
@@ -12,7 +12,6 @@ import type { RollingMaintenance } from '../../model/maintenance/progress.ts';
 import { getReading } from '../../model/metrics/custom-metrics.ts';
 import type { MetricEntry } from '../../model/metrics/registry/entry.ts';
 import type { MetricId } from '../../model/metrics/registry.ts';
-import { getMetricLevels } from '../../model/metrics/thresholds.ts';
 import { formatApplyLag } from '../../model/view/health.ts';
 import { isOverdue } from '../../model/view/node-return.ts';
 import { isVoter } from '../../model/view/quorum.ts';
@@ -25,9 +24,8 @@ import {
 import type { ClusterView, MemberRole, MemberView } from '../../model/view/view.ts';
 import { fitText, measureWidth } from '../../text/width.ts';
 import { formatBytes, formatDuration, formatRatio, formatSeconds } from '../../util/format.ts';
-import { drawBars, hasNoBars, selectBars } from '../charts/bars.ts';
+import { drawBars, fitBarScale, hasNoBars, selectBars } from '../charts/bars.ts';
 import { fitTimeScale, formatScaleSpan, maxSpanSeconds } from '../charts/time-scale.ts';
-import { fitStripScale } from '../charts/value-scales.ts';
 import type { Display, Line, PaneContext, Span, Tone } from '../pane.ts';
 import { describeGap, formatBareReading, formatElapsed, formatWithUnit, isIdle } from '../widgets/format.ts';
 import { cell, clippedSpan, sanitize, span } from '../widgets/row.ts';
@@ -74,8 +72,11 @@ export function drawSparklines(
     member,
     bars: selectBars(context, member, { metric, memberId: member.id, isClosed }, time),
   }));
-  const values = all.flatMap(({ bars }) => bars.trend.values);
-  const scale = fitStripScale(values, 1, 'seconds', getMetricLevels(view, metric));
+  const scale = fitBarScale(
+    all.map(({ bars }) => bars),
+    1,
+    'seconds',
+  );
   return new Map(
     all.map(({ member, bars }) => {
       const reading = member.readings[metric];
@@ -120,11 +121,18 @@ function formatReading(reading: Reading, { unit, column }: MetricEntry, hasUnit:
   if (reading.value === undefined) return formatBareReading(reading, unit);
   if (column?.format === 'perHour') return formatBareReading({ ...reading, value: reading.value * 3600 }, unit);
   if (column?.format === 'duration') return formatDuration(Math.round(reading.value));
-  // Finer digits would change with every sample, and etcd's histograms are not that exact.
-  if (hasUnit) return formatSeconds(Math.max(1, Math.round(reading.value * 1000)) / 1000);
+  if (hasUnit) return formatLatency(getShownValue(reading) ?? 0);
   if (unit === 'ratio' || unit === 'cores') return formatRatio(reading.value);
   if (column?.format === 'withUnit') return formatWithUnit(reading.value, unit);
   return formatBareReading(reading, unit);
+}
+
+/** Finer digits would change with every sample, and etcd's histograms are not that exact. */
+const formatLatency = (seconds: number): string => formatSeconds(Math.max(1, Math.round(seconds * 1000)) / 1000);
+
+export function drawUsualFsync({ latency }: MemberView): Span {
+  const usual = latency?.judgments.walFsyncP99?.usual;
+  return span(usual === undefined ? '-' : formatLatency(usual), 'dim');
 }
 
 /** `15M / 2.0G    1%` */

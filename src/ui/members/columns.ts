@@ -2,7 +2,7 @@ import { findActiveMaintenance } from '../../model/maintenance/progress.ts';
 import { type AnyMetricId, getMetric, listCustomMetricIds } from '../../model/metrics/custom-metrics.ts';
 import type { MetricEntry } from '../../model/metrics/registry/entry.ts';
 import { type MetricId, metricIds, metricRegistry } from '../../model/metrics/registry.ts';
-import type { ClusterView } from '../../model/view/view.ts';
+import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import { measureWidth } from '../../text/width.ts';
 import type { Display } from '../pane.ts';
 import type { SortColumn } from '../state.ts';
@@ -30,6 +30,8 @@ export type TableShape = {
   readonly spark: number;
   readonly hasStep: boolean;
   readonly hasDrain: boolean;
+  /** The usual fsync p99 follows the current one. */
+  readonly hasUsual: boolean;
   readonly columns: readonly MemberColumn[];
 };
 
@@ -58,6 +60,7 @@ export const listAllColumns = (view: ClusterView | undefined): readonly MemberCo
 
 export const stepColumns = 'rebooting >1m38s'.length;
 export const drainColumns = 'SAFE TO DRAIN'.length;
+export const usualColumns = '127 ms'.length;
 /** The width of the quota column when it also shows both sizes. */
 export const quotaColumns = '999M / 8.0G 100%!!'.length;
 const sparkValueColumns = ' 127 ms!!'.length;
@@ -87,12 +90,18 @@ export function fitTableShape(
   const role = remaining - 10 >= sparks * 4 ? 9 : 0;
   remaining -= role > 0 ? role + gap : Number(hasStep);
   const drain = { key: 'safe', width: drainColumns, weight: drainWeight };
+  const usual = { key: 'usual', width: usualColumns - 1, weight: 85 };
+  const wantsUsual = sized.some(({ key }) => key === 'walFsyncP99') && view.members.some(hasNotableFsync);
   // The measurement behind a refusal of the drain gate stays visible.
   const isPinned = (key: string) =>
     toggles[key] || (hasStep && view.members.some(({ slowness }) => slowness?.metric === key));
   const weigh = ({ key, weight }: typeof drain) =>
     weight + (isPinned(key) ? pinnedWeight : 0) + (key === 'version' && view.versions.length > 1 ? 38 : 0);
-  const optional = [...sized.filter((column) => !visible.has(column)), ...(hasStep ? [drain] : [])];
+  const optional = [
+    ...sized.filter((column) => !visible.has(column)),
+    ...(hasStep ? [drain] : []),
+    ...(wantsUsual ? [usual] : []),
+  ];
   for (const column of optional.toSorted((a, b) => weigh(b) - weigh(a))) {
     if (remaining - gap - column.width >= sparks * getMinSpark(weigh(column))) {
       visible.add(column);
@@ -106,8 +115,14 @@ export function fitTableShape(
     spark,
     hasStep,
     hasDrain: visible.has(drain),
+    hasUsual: visible.has(usual),
     columns: sized.filter((column) => visible.has(column)),
   };
+}
+
+function hasNotableFsync({ latency }: MemberView): boolean {
+  const { standing, state } = latency?.judgments.walFsyncP99 ?? {};
+  return standing !== undefined || state === 'slow';
 }
 
 /** Beside the quota, "IN USE 100%" reads as a full database. The share matters only when it is low. */

@@ -21,11 +21,12 @@ import {
   drawRole,
   drawSafeToDrain,
   drawSparklines,
+  drawUsualFsync,
   drawValue,
   formatSparkHead,
   formatValueHead,
 } from './cells.ts';
-import { drainColumns, fitTableShape, hasSparkline, stepColumns, type TableShape } from './columns.ts';
+import { drainColumns, fitTableShape, hasSparkline, stepColumns, type TableShape, usualColumns } from './columns.ts';
 import { orderMembers, pickVisibleMembers } from './order.ts';
 
 export type MembersProps = {
@@ -121,6 +122,13 @@ type TableParts = {
   readonly maintenance: RollingMaintenance | undefined;
 };
 
+const usualColumn: TableColumn = {
+  key: 'usual',
+  head: [cell('USUAL', usualColumns, 'dim', 'right')],
+  align: 'right',
+  gap: 1,
+};
+
 export function buildTableColumns(context: PaneContext, shape: TableShape, hiddenCount = 0): TableColumn[] {
   const leftAligned = (key: string, head: string, columns: number, gap: number): TableColumn[] =>
     columns === 0 ? [] : [{ key, head: [cell(head, columns, 'dim')], align: 'left', gap }];
@@ -129,13 +137,16 @@ export function buildTableColumns(context: PaneContext, shape: TableShape, hidde
     ...leftAligned('name', shape.role > 0 || count === '' ? '  MEMBER' : `  ${count}`, shape.name + 2, 0),
     ...leftAligned('role', count === '' ? 'ROLE' : `${count} more`, shape.role, 2),
     ...leftAligned('step', 'STEP', shape.hasStep ? stepColumns : 0, shape.role > 0 ? 1 : 2),
-    ...shape.columns.map((column): TableColumn => {
+    ...shape.columns.flatMap((column): TableColumn[] => {
       const { column: sorted, inverted } = context.state.sort;
       const order = column.key !== sorted ? '' : inverted ? '^' : 'v';
       const isSpark = hasSparkline(column);
       const head = isSpark ? formatSparkHead(context, column, shape.spark, order) : order + formatValueHead(column);
       const spans = [span(head, order ? 'accent' : 'dim')];
-      return { key: column.key, head: spans, align: isSpark ? 'left' : 'right', gap: isSpark ? 2 : 2 - order.length };
+      return [
+        { key: column.key, head: spans, align: isSpark ? 'left' : 'right', gap: isSpark ? 2 : 2 - order.length },
+        ...(shape.hasUsual && column.key === 'walFsyncP99' ? [usualColumn] : []),
+      ];
     }),
     ...leftAligned('safe', 'SAFE TO DRAIN', shape.hasDrain ? drainColumns : 0, 2),
   ];
@@ -166,6 +177,7 @@ function buildMemberRow(
       ? [...getSparkline(column.key), cell(value.text, column.width, value.tone, 'right')]
       : [value];
   }
+  if (shape.hasUsual) cells.usual = [drawUsualFsync(member)];
   if (shape.hasDrain) cells.safe = [drawSafeToDrain(view, member)];
   return { cells };
 }

@@ -1,15 +1,15 @@
+import { getShownValue } from '../../model/core/reading.ts';
 import { isBreached, withSeverityMarker } from '../../model/core/severity.ts';
 import { isPresent } from '../../model/core/step.ts';
 import type { AnyMetricId } from '../../model/metrics/custom-metrics.ts';
-import { getMetric, getReading } from '../../model/metrics/custom-metrics.ts';
+import { getMetric, getReading, isInRegistry } from '../../model/metrics/custom-metrics.ts';
 import { adviseOnMissingMetrics } from '../../model/summary/metrics-hint.ts';
 import { formatHealth, isRebooting } from '../../model/view/reboots.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import { formatValue } from '../../util/format.ts';
 import { clamp } from '../../util/math.ts';
-import { drawBars, hasNoBars, selectBars } from '../charts/bars.ts';
+import { drawBars, fitBarScale, hasNoBars, selectBars } from '../charts/bars.ts';
 import { fitTimeScale, formatScaleSpan, maxSpanSeconds } from '../charts/time-scale.ts';
-import { fitStripScale } from '../charts/value-scales.ts';
 import type { Line, PaneContext, Span } from '../pane.ts';
 import type { BreachedReading } from '../widgets/breached-readings.ts';
 import { formatMemberThreshold, listBreachedReadings } from '../widgets/breached-readings.ts';
@@ -58,26 +58,39 @@ function explainMissingAlert({ isDisabled, finding }: BreachedReading): string {
 
 function drawValues(member: MemberView, metrics: readonly AnyMetricId[], context: PaneContext): Line[] {
   const { view, columns, display } = context;
-  const historyColumns = clamp(columns - 2 - titleColumns - 2 * valueColumns, 1, maxHistoryColumns);
+  const historyColumns = clamp(columns - 2 - titleColumns - 3 * valueColumns, 1, maxHistoryColumns);
   const time = fitTimeScale(view, historyColumns, maxSpanSeconds.chart);
-  const drawRow = (title: string, value: Span, threshold: string, history: readonly Span[]) =>
+  const drawRow = (title: string, value: Span, usual: string, threshold: string, history: readonly Span[]) =>
     row(columns, [
       span('  '),
       cell(title, titleColumns, 'dim'),
       cell(value.text, valueColumns, value.tone),
+      cell(usual, valueColumns, 'dim'),
       cell(threshold, valueColumns, 'dim'),
       ...history,
     ]);
   const lines = metrics.map((metric) => {
     const { title, unit } = getMetric(view, metric);
-    const { value, level, unknown } = getReading(member, metric);
+    const reading = getReading(member, metric);
+    const { level, unknown } = reading;
+    const value = getShownValue(reading);
+    const usual = (isInRegistry(metric) && member.latency?.judgments[metric]?.usual) || reading.usual;
     const text = value === undefined ? '-' : withSeverityMarker(formatValue(value, unit), level);
     const bars = selectBars(context, member, { metric, memberId: member.id, isClosed: false }, time);
     const history = hasNoBars(bars)
       ? [span(formatMissing(unknown) ?? '', 'dim')]
-      : drawBars(bars, time, fitStripScale(bars.trend.values, 1, unit, bars.levels), display).flat();
+      : drawBars(bars, time, fitBarScale([bars], 1, unit), display).flat();
     const threshold = formatMemberThreshold(view, member, metric);
-    return drawRow(sanitize(title, display), span(text, isBreached(level) ? level : 'plain'), threshold, history);
+    return drawRow(
+      sanitize(title, display),
+      span(text, isBreached(level) ? level : 'plain'),
+      usual ? formatValue(usual, unit) : '',
+      threshold,
+      history,
+    );
   });
-  return [drawRow('', span('NOW', 'dim'), 'THRESHOLD', [span(`LAST ${formatScaleSpan(time)}`, 'dim')]), ...lines];
+  return [
+    drawRow('', span('NOW', 'dim'), 'USUAL', 'THRESHOLD', [span(`LAST ${formatScaleSpan(time)}`, 'dim')]),
+    ...lines,
+  ];
 }

@@ -1,22 +1,23 @@
 import { insertExportsStep } from '../../model/commands/etcdctl.ts';
 import { trimPeriod } from '../../model/core/message.ts';
 import { numberSteps, type StepPart } from '../../model/core/number-steps.ts';
-import { formatComment, toShortStep } from '../../model/core/step.ts';
+import { formatComment, isPresent, toShortStep } from '../../model/core/step.ts';
 import type { Diagnosis } from '../../model/summary/diagnosis.ts';
 import { layOutCommand, layOutStep, type StepLine } from '../../text/step-lines.ts';
 import { measureWidth, wrapText } from '../../text/width.ts';
-import { plural } from '../../util/format.ts';
+import { joinNames, plural } from '../../util/format.ts';
 import { sumBy } from '../../util/math.ts';
 import { joinFirstFew } from '../../util/strings.ts';
 import type { Area, Line, PaneContext, Span, Tone } from '../pane.ts';
-import { row, sanitize, span } from '../widgets/row.ts';
+import { measureSpans, row, sanitize, span } from '../widgets/row.ts';
 import { sanitizeSteps, toStepSpans } from '../widgets/steps.ts';
 
 export type Advice = Pick<Diagnosis, 'why' | 'do' | 'exports' | 'dont'> & {
   /** The headlines of the other problems. */
   readonly others: readonly string[];
+  /** Those of `others` that name a cause. The rest repeat an alert. */
+  readonly otherCauses: readonly string[];
   readonly canAct: boolean;
-  readonly maxSteps: number;
 };
 
 type Rows = readonly (readonly Span[])[];
@@ -26,29 +27,35 @@ type StepEntry = { readonly parts: readonly StepPart[]; readonly number: number;
 
 const labelColumns = 6;
 
-/** More steps would be a wall of text next to the other panes. */
-const maxSteps = 3;
+/** Later steps get only the rows that nothing else needs. */
+export const mainSteps = 3;
 
-export function selectAdvice({ diagnosis, state, canAct = false }: PaneContext): Advice {
+export function selectAdvice({ diagnosis, canAct = false }: PaneContext): Advice {
   const { why, do: steps, exports, dont, others } = diagnosis;
   // A standing condition already has its row among the alerts.
-  const headlines = others.flatMap(({ headline, isStanding }) => (isStanding ? [] : headline));
-  return { why, do: steps, exports, dont, others: headlines, canAct, maxSteps: state.zoomed ? steps.length : maxSteps };
+  const current = others.filter(({ isStanding }) => !isStanding);
+  const otherCauses = current.flatMap(({ headline, source }) => ('cause' in source ? headline : []));
+  return { why, do: steps, exports, dont, others: current.map(({ headline }) => headline), otherCauses, canAct };
 }
 
-/** Returns the rows of the first step, and of all advice. */
-export function countAdviceRows(advice: Advice, area: Area): { readonly first: number; readonly all: number } {
+/** Returns the rows of the first step, of the advice up to the main steps, and of all advice. */
+export function countAdviceRows(advice: Advice, area: Area): Readonly<Record<'first' | 'main' | 'all', number>> {
   const entries = listStepEntries(advice, area);
-  const all = fitAdvice(advice, entries, { ...area, rows: Number.POSITIVE_INFINITY });
-  return { first: entries[0]?.rows.length ?? 0, all: all.length };
+  const count = (maxSteps: number) => fitAdvice(advice, entries, { ...area, rows: Infinity }, maxSteps).length;
+  return { first: entries[0]?.rows.length ?? 0, main: count(mainSteps), all: count(Infinity) };
 }
 
 /** Draws `why`, `do` and `don't` in at most `area.rows` lines. */
-export const drawAdvice = (advice: Advice, area: Area): Line[] =>
-  fitAdvice(advice, listStepEntries(advice, area), area).map((spans) => row(area.columns, spans));
+export const drawAdvice = (advice: Advice, area: Area, maxSteps = Infinity): Line[] =>
+  fitAdvice(advice, listStepEntries(advice, area), area, maxSteps).map((spans) => row(area.columns, spans));
 
 /** Hands out the rows in order of importance. Nothing is truncated. */
-function fitAdvice(advice: Advice, entries: readonly StepEntry[], { columns, rows, display }: Area): Rows {
+function fitAdvice(
+  advice: Advice,
+  entries: readonly StepEntry[],
+  { columns, rows, display }: Area,
+  maxSteps: number,
+): Rows {
   let remaining = rows;
   const take = (wanted: Rows): Rows => {
     if (wanted.length > remaining) return [];
@@ -64,15 +71,21 @@ function fitAdvice(advice: Advice, entries: readonly StepEntry[], { columns, row
   const why = takeText(advice.why[0]);
   const dont = takeText(advice.dont);
   const others = takeText(joinFirstFew(advice.others.map(trimPeriod), 3, '; '));
-  // A later step can be wrong without the one before it.
-  const hidden = later.find((entry) => {
-    if (!isFirstWhole || entry.number > advice.maxSteps || entry.rows.length > remaining) return true;
+  // A later step can be wrong without the one before it. One row is kept to say that more follows.
+  const hidden = later.find((entry, index) => {
+    const rest = sumBy(later.slice(index), ({ rows }) => rows.length);
+    const isLeftOut = entry.number > maxSteps || (rest > remaining && entry.rows.length >= remaining);
+    if (!isFirstWhole || isLeftOut) return true;
     steps.push(...take(entry.rows));
     return false;
   });
-  if (hidden !== undefined && isFirstWhole) {
-    const count = (entries.at(-1)?.number ?? 0) - hidden.number + 1;
-    steps.push(...takeText(`Enter: ${plural(count, '# more step')}`, 'dim'));
+  if (hidden !== undefined) {
+    const shown = isFirstWhole ? (entries[entries.indexOf(hidden) - 1]?.number ?? 0) : 1;
+    const count = (entries.at(-1)?.number ?? 0) - shown;
+    const rest = [hidden.number === shown && `the rest of step ${shown}`, count > 0 && plural(count, '# more step')];
+    const hint = `Enter: ${joinNames(rest.filter(isPresent))}`;
+    if (remaining > 0) steps.push(...takeText(hint, 'dim'));
+    else steps.push(...appendHint(steps.pop(), [hint, 'Enter: more'], columns));
   }
   const moreWhy = takeText(advice.why[1], 'dim');
   return [
@@ -81,6 +94,15 @@ function fitAdvice(advice: Advice, entries: readonly StepEntry[], { columns, row
     ...addLabel(span("don't", 'warning'), dont),
     ...addLabel(span('also', 'dim'), others),
   ];
+}
+
+/** After a command, the hint is part of its comment, so that the line can still be pasted. */
+function appendHint(spans: readonly Span[] | undefined, hints: readonly string[], columns: number): Rows {
+  if (spans === undefined) return [];
+  const comment = spans[2]?.text;
+  const wrap = (hint: string) => (spans[0] === indent ? `  (${hint})` : comment ? `, ${hint}` : `  # ${hint}`);
+  const text = hints.map(wrap).find((one) => measureSpans(spans) + measureWidth(one) <= columns);
+  return [text === undefined ? spans : [...spans, span(text, 'dim')]];
 }
 
 /** Starts every row of prose. Only such a row can take a label, because a label would break a pasted command. */

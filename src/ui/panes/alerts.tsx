@@ -17,7 +17,7 @@ import { listBreachedReadings } from '../widgets/breached-readings.ts';
 import { Lines } from '../widgets/lines.tsx';
 import { drawMarker, type Marker, severityToMarker } from '../widgets/markers.ts';
 import { drawTitle, measureSpans, row, sanitize, span } from '../widgets/row.ts';
-import { type Advice, countAdviceRows, drawAdvice, selectAdvice } from './advice.ts';
+import { type Advice, countAdviceRows, drawAdvice, mainSteps, selectAdvice } from './advice.ts';
 
 type AlertsProps = {
   readonly area: Area;
@@ -51,10 +51,11 @@ export function selectAlerts(context: PaneContext, showsRates: boolean): AlertsP
   const { badge } = diagnosis;
   const groups = groupFindings(context);
   const active = groups.flat().filter(isActive).length;
+  const advice = selectAdvice(context);
   const breaches = [
     ...groups.map((group) => describeGroup(context, group)),
     ...listDisabledBreaches(view),
-    ...listNotices(view),
+    ...listNotices(view, advice),
   ];
   const title = [...drawTitle(context, 'advice', 'Alerts'), span(': ')];
   if (active > 0) title.push(span(`${active} active`, 'bold'));
@@ -66,7 +67,7 @@ export function selectAlerts(context: PaneContext, showsRates: boolean): AlertsP
     const reads = span(formatRate(view.totals.rangesPerSecond));
     title.push(span('   Writes ', 'bold'), drawWriteRate(context), span('   Reads ', 'bold'), reads);
   }
-  return { area: pickArea(context), title, breaches, advice: selectAdvice(context), hint: selectHint(context) };
+  return { area: pickArea(context), title, breaches, advice, hint: selectHint(context) };
 }
 
 function selectHint({ view, columns, display }: PaneContext): string | undefined {
@@ -76,28 +77,32 @@ function selectHint({ view, columns, display }: PaneContext): string | undefined
 }
 
 export function countAlertRows(context: PaneContext): { min: number; compact: number; full: number } {
-  const { first, all } = countAdviceRows(selectAdvice(context), context);
+  const advice = selectAdvice(context);
+  const { first, main, all } = countAdviceRows(advice, context);
   const groups = groupFindings(context);
   const disabled = listDisabledBreaches(context.view).length;
-  const lines = all + Math.min(maxBreachRows, groups.length + disabled + listNotices(context.view).length);
-  if (all + disabled === 0 && groups.flat().every(isStanding)) {
+  const lines = main + Math.min(maxBreachRows, groups.length + disabled + listNotices(context.view, advice).length);
+  if (main + disabled === 0 && groups.flat().every(isStanding)) {
     const steady = 1 + lines + Number(selectHint(context) !== undefined);
     return { min: 1, compact: Math.min(2, steady), full: steady };
   }
   // The height grows in steps, so that the charts below do not move whenever a breach comes or goes.
-  return { min: 1 + first, compact: 1 + all, full: 1 + Math.ceil(lines / heightStep) * heightStep };
+  const wanted = Math.max(lines, Math.min(lines + all - main, Math.floor(context.rows / 3)));
+  return { min: 1 + first, compact: 1 + main, full: 1 + Math.ceil(wanted / heightStep) * heightStep };
 }
 
 /** The findings of one cause. The first one points to that cause. */
 type FindingGroup = readonly [Finding, ...Finding[]];
 
-/** Current findings come first, followed by standing ones, pending ones and after-effects. Line 1 shows a reboot. */
+/** The diagnosed problem comes first, then current findings, standing ones, pending ones and after-effects. */
 function groupFindings({ view: { findings, causes }, diagnosis }: PaneContext): readonly FindingGroup[] {
+  // Line 1 shows a reboot.
   const isShown = ({ check }: Finding) => diagnosis.badge.level !== 'ok' || check !== 'planned-reboot';
+  const isExplained = (finding: Finding) => (findCause(finding, causes) ?? finding) === diagnosis.source;
   const active = findings
     .filter(isActive)
     .filter(isShown)
-    .sort((a, b) => Number(isStanding(a)) - Number(isStanding(b)));
+    .sort((a, b) => Number(isExplained(b)) - Number(isExplained(a)) || Number(isStanding(a)) - Number(isStanding(b)));
   const inactive = findings.filter(({ isPending, afterEffectOf }) => isPending || afterEffectOf);
   const groups = Map.groupBy([...active, ...inactive], (finding) => {
     const sameCondition = isStanding(finding) ? finding.check : finding;
@@ -132,8 +137,9 @@ function describeGroup(context: PaneContext, group: FindingGroup): Breach {
   return { ...breach, marker, tone, variants };
 }
 
-function listNotices(view: ClusterView): readonly Breach[] {
-  const notice = describeUsualLatency(view);
+/** A notice about what is usual would seem to belong to a fault. */
+function listNotices(view: ClusterView, advice: Advice): readonly Breach[] {
+  const notice = advice.why.length + advice.do.length === 0 ? describeUsualLatency(view) : undefined;
   return notice ? [{ marker: severityToMarker('info'), tone: 'dim', variants: listForms(notice), since: '' }] : [];
 }
 
@@ -162,14 +168,11 @@ function describeBreach({ view, state, diagnosis }: PaneContext, finding: Findin
     (other) => other.check === check && other.subject === subject && other.clearedAt === undefined,
   );
   const name = subject === 'cluster' ? '' : `${subjectName}: `;
-  // TLS errors are long, and the advice below quotes them.
-  const [cause] = view.causes;
-  const isQuoted =
-    check === 'member-down' &&
-    cause?.cause === 'certificate' &&
-    cause.headline === diagnosis.headline &&
-    cause.explains.includes(finding);
-  const forms = isQuoted ? ['TLS handshake fails'] : listFindingForms(finding);
+  const all = listFindingForms(finding);
+  const [why] = diagnosis.why;
+  // The evidence has the details, so the alert takes a form that leaves them out.
+  const own = why === undefined ? all : all.filter((form) => !coversWords(`${subjectName} ${form}`, why));
+  const forms = own.length > 0 ? own : all;
   const since = alert && !alert.preexisting && isActive(finding) ? `since ${formatClock(alert.raisedAt)}` : '';
   const isAcknowledged = alert !== undefined && state.acknowledged.includes(alert.key);
   return {
@@ -186,20 +189,33 @@ function listFindingForms(finding: Finding): readonly string[] {
   return [...listForms(finding), ...(metric === undefined ? [title] : [])];
 }
 
-/** Breaches get a line each if the advice leaves room. Otherwise they share the title line. */
+/** Whether `text` has nearly all words of `other`. Parentheses do not count, and all numbers are equal. */
+function coversWords(text: string, other: string): boolean {
+  const toWords = (one: string) => new Set(one.replace(/\d+(?:\.\d+)?/g, '0').match(/[\p{L}\d]+/gu));
+  const wanted = toWords(other.replace(/\(.*\)/, ''));
+  const present = toWords(text);
+  return [...wanted].filter((word) => present.has(word)).length > 0.85 * wanted.size;
+}
+
+/**
+ * Breaches get a line each if the main steps leave room. Otherwise they share the title line. The advice is about the
+ * first one, so the others follow it.
+ */
 export function drawAlerts({ area, title, breaches, advice, hint }: AlertsProps): Line[] {
-  const lines = drawAdvice(advice, { ...area, rows: area.rows - 1 });
-  const spare = area.rows - 1 - lines.length;
-  if (spare < Math.min(maxBreachRows, breaches.length)) return [drawInline(title, breaches, area), ...lines];
+  const draw = (rows: number, maxSteps?: number) => drawAdvice(advice, { ...area, rows }, maxSteps);
+  const spare = area.rows - 1 - draw(area.rows - 1, mainSteps).length;
+  if (spare < Math.min(maxBreachRows, breaches.length))
+    return [drawInline(title, breaches, area), ...draw(area.rows - 1)];
   const listed = breaches.slice(0, breaches.length > spare ? spare - 1 : spare);
   const more = breaches.length - listed.length;
-  return [
-    row(area.columns, title),
+  const rows = [
     ...listed.map((breach) => drawBreach(breach, area)),
     ...(more > 0 ? [row(area.columns, [span(`  +${more} more`, 'dim')])] : []),
-    ...lines,
-    ...(hint && spare > breaches.length ? [row(area.columns, [span(hint, 'dim')])] : []),
   ];
+  const others = more > 0 ? advice.others : advice.otherCauses;
+  const steps = drawAdvice({ ...advice, others }, { ...area, rows: area.rows - 1 - rows.length });
+  const lines = [row(area.columns, title), ...rows.slice(0, 1), ...steps, ...rows.slice(1)];
+  return hint && lines.length < area.rows ? [...lines, row(area.columns, [span(hint, 'dim')])] : lines;
 }
 
 function drawBreach({ marker, tone, variants, since }: Breach, { columns, display }: Area): Line {

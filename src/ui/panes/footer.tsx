@@ -3,6 +3,7 @@ import { memo, type ReactElement } from 'react';
 import { measureWidth } from '../../text/width.ts';
 import type { Frame } from '../frame.ts';
 import { formatSpeed } from '../header/freshness.ts';
+import { countFooterRows, minKeyColumns } from '../layout.ts';
 import type { Area, Line, Span, Tone } from '../pane.ts';
 import { listPanesHiddenByDigit } from '../reduce/navigation.ts';
 import { findBreachDiagnostic } from '../reduce/overlay.ts';
@@ -19,9 +20,9 @@ type FooterProps = {
 
 type KeyHint = readonly [keys: string, label: string];
 
-/** The last line: a prompt, a message or the keys. */
+/** The last line: a prompt or the keys. A message goes before the keys, or above them if it is long. */
 export const Footer = memo(function Footer(props: FooterProps): ReactElement {
-  return <Lines area={props.area} lines={[drawFooter(props)]} />;
+  return <Lines area={props.area} lines={drawFooter(props)} />;
 }, isDeepStrictEqual);
 
 export function selectFooter(frame: Frame): FooterProps {
@@ -30,7 +31,7 @@ export function selectFooter(frame: Frame): FooterProps {
   const { actionRun, message } = state;
   const prompt = getOpenPrompt(state);
   if (prompt) return { area, prompt, keys: [] };
-  if (message) return { area, message, keys: [] };
+  if (message) return { area: { ...area, rows: countFooterRows(state, columns) }, message, keys: listKeys(frame) };
   if (actionRun?.running && actionRun.progress !== undefined && state.overlay.kind === 'none') {
     const text = `${actionRun.id}: ${actionRun.progress}`;
     return { area, message: { text, tone: 'accent' }, keys: [['X', 'shows it']] };
@@ -46,13 +47,14 @@ export function selectFooter(frame: Frame): FooterProps {
   return { area, keys: listKeys(frame) };
 }
 
-export function drawFooter({ area, prompt, message, keys }: FooterProps): Line {
-  const { columns, display } = area;
-  if (prompt) return drawPrompt(prompt, area);
-  const spans = drawHints(keys, columns);
-  if (message === undefined) return row(columns, spans);
-  const tail = spans.length > 0 ? [span('  '), ...spans] : [];
-  return row(columns, [cell(sanitize(message.text, display), columns - measureSpans(tail), message.tone), ...tail]);
+export function drawFooter({ area, prompt, message, keys }: FooterProps): Line[] {
+  const { columns, rows, display } = area;
+  if (prompt) return [drawPrompt(prompt, area)];
+  if (message === undefined) return [row(columns, drawHints(keys, columns))];
+  const text = sanitize(message.text, display);
+  if (rows > 1) return [row(columns, [span(text, message.tone)]), row(columns, drawHints(keys, columns))];
+  const spans = [span('  '), ...drawHints(keys, Math.max(minKeyColumns, columns - measureWidth(text) - 2))];
+  return [row(columns, [cell(text, columns - measureSpans(spans), message.tone), ...spans])];
 }
 
 /** Returns the keys that are useful now, most important first. */

@@ -21,9 +21,8 @@ test('when all members vanish, the headline says that quorum is unconfirmed, not
     expect(cause?.headline).toBe('All 3 members are unreachable.');
     expect(cause?.why[0]).toMatch(/^connections are refused/);
     expect(cause?.explains).toHaveLength(view.findings.length);
-    expect(toStepTexts(cause?.next.slice(0, 3))).toEqual([
+    expect(toStepTexts(cause?.next.slice(0, 2))).toEqual([
       'Start etcd on at least 2 of the 3 voters with their existing data',
-      'on a: ps -fC etcd,k3s-server',
       'on a: etcdoc diagnose logs  # shows errors and the last exit reason',
     ]);
     expect(cause?.evidence.at(-1)).toMatch(/^last response /);
@@ -66,9 +65,9 @@ test('one failing endpoint implies nothing about other members', () => {
   const [cause] = listSeriousCauses(makeEndpointsOnlyView(makeFailingEndpoint('https://127.0.0.1:2379', 'refused')));
   expect(cause?.headline).toBe('The endpoint is unreachable, and other members are unknown.');
   expect(toStepTexts(cause?.next)).toEqual([
-    'on this host: systemctl status rke2-server',
     'on this host: etcdoc diagnose logs  # shows errors and the last exit reason',
     'by hand, on this host: tail -n 200 /var/log/pods/kube-system_etcd-*/etcd/*.log',
+    'on this host: systemctl status rke2-server',
     'Try other members with --endpoints: one reachable member is enough to find the rest',
     'if too few members can come back: etcdoc rescue quorum',
   ]);

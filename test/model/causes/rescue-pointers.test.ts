@@ -72,7 +72,7 @@ test('the start of a masked unit unmasks it, also for a process that discovery f
   );
   expect(view.causes[0]?.do.slice(0, 2).map(formatStep)).toEqual([
     'on c: systemctl unmask etcd && systemctl start etcd',
-    'on c: systemctl status etcd',
+    expect.stringMatching(/^on c: etcdoc diagnose logs/),
   ]);
 });
 

@@ -32,13 +32,13 @@ function draw(shown: ClusterView, values: Values, { failed = [] as number[], row
 }
 
 describe('the height', () => {
-  test('of a strip reaches the upper row only above the threshold', () => {
+  test('of a strip is low up to the threshold, and leaves a gap to the strip above', () => {
     const lines = draw(makeCalmView(), [0, 0.005, 0.01, 0.0101, 0.5, 9], { rows: 2 });
-    expect(toLineTexts(lines)).toEqual(['   ▁▅█', '▁▇████']);
+    expect(toLineTexts(lines)).toEqual(['    ▃▇', '▁▄▄▅██']);
   });
 
   test('of a sparkline stays low up to the threshold', () => {
-    expect(toLineTexts(draw(makeCalmView(), [0.001, 0.01, 0.0101, 0.5]))).toEqual(['▁▃▄█']);
+    expect(toLineTexts(draw(makeCalmView(), [0.001, 0.01, 0.0101, 0.5]))).toEqual(['▁▂▃▇']);
   });
 
   test('is blank for a gap and x for a failed poll', () => {

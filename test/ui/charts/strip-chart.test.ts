@@ -14,7 +14,7 @@ test('each member has a strip, and only a slow one reaches its upper row', () =>
   const trend = (request: TrendRequest) => makeTrend([0.004, request.memberId === 'd2034aa1' ? 0.038 : 0.004])(request);
   expect(drawChart('fsync', { view: makeSlowDiskView(), trend }).map((line) => line.replace(/ +/g, ' '))).toEqual([
     'WAL fsync p99 cp-3: 38 ms > 10 ms 0.5 to 500 ms, log scale peak 38 ms',
-    ...['>10 ms', 'cp-1 ▆▆', '', 'cp-2 ▆▆', ' ▃', 'cp-3 ▆█'],
+    ...['', 'cp-1 ▃▃', '', 'cp-2 ▃▃', ' ▂', 'cp-3 ▃█'],
   ]);
 });
 

@@ -26,10 +26,10 @@ test('an old peak sets the scale of a rate, unless it would flatten a change in 
 });
 
 test.each([
-  [1, 3],
-  [2, 8],
-  [3, 16],
-  [4, 24],
+  [1, 2],
+  [2, 4],
+  [3, 8],
+  [6, 16],
 ])('in %i rows, the threshold is %i eighths high whatever the values are', (rows, height) => {
   for (const values of [[], [0.00099], [0.004, 0.2], [0.00099, 8.192]]) {
     const scale = fitStripScale(values, rows, 'seconds', fsync);
@@ -40,13 +40,13 @@ test.each([
 test('a log scale grows to hold every value', () => {
   expect(fitStripScale([0.003], 2, 'seconds', fsync)).toMatchObject({ kind: 'log', min: 0.0005, max: 0.5 });
   expect(fitStripScale([0.00013, 4], 2, 'seconds', fsync)).toMatchObject({ min: expect.closeTo(0.0001, 9), max: 5 });
-  expect(fitStripScale([0.002], 2, 'seconds')).toEqual({ kind: 'log', steps: 16, min: 0.002, max: 0.05 });
+  expect(fitStripScale([0.002], 2, 'seconds')).toEqual({ kind: 'log', steps: 15, min: 0.002, max: 0.05 });
   expect(fitStripScale([0.2], 2, 'cores').kind).toBe('linear');
 });
 
 test('every value has a height within the chart', () => {
   for (const scale of [fitLinearScale([10], 1), fitStripScale([0.003], 1, 'seconds', fsync)])
-    expect([0, -1, Number.NaN, 99].map((value) => getHeight(value, scale))).toEqual([1, 1, 1, 8]);
+    expect([0, -1, Number.NaN, 99].map((value) => getHeight(value, scale))).toEqual([1, 1, 1, scale.steps]);
 });
 
 test('the range of a line fits its values, but does not magnify noise', () => {

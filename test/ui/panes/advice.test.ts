@@ -40,7 +40,9 @@ test('says why, what to do and what not to do', () => {
 });
 
 test('a first command stays in one row, with its host as the comment', () => {
-  expect(renderText({ do: [onHost(cp3, 'iostat -x 1'), 'Do that.'] }, 80, 1)).toEqual(['      iostat -x 1  # On cp-3']);
+  expect(renderText({ do: [onHost(cp3, 'iostat -x 1'), 'Do that.'] }, 80, 1)).toEqual([
+    '      iostat -x 1  # On cp-3, Enter: 1 more step',
+  ]);
 });
 
 test('highlights warnings and commands', () => {
@@ -86,9 +88,10 @@ describe('a command', () => {
 
 test('a small pane keeps the first reason, the first step and the warning', () => {
   const cause = { why: ['one', 'two'], do: ['Do this.', 'Do that.'], dont: 'do nothing' };
-  expect(renderText(cause, 80, 3)).toEqual(['why   one', 'do    1. Do this.', "don't do nothing"]);
-  expect(renderText(cause, 80, 1)).toEqual(['do    1. Do this.']);
-  expect(renderText(cause, 80, 2)).toEqual(['why   one', 'do    1. Do this.']);
+  const step = 'do    1. Do this.  (Enter: 1 more step)';
+  expect(renderText(cause, 80, 3)).toEqual(['why   one', step, "don't do nothing"]);
+  expect(renderText(cause, 80, 1)).toEqual([step]);
+  expect(renderText(cause, 80, 2)).toEqual(['why   one', step]);
   expect(renderText(cause, 80, 0)).toEqual([]);
 });
 
@@ -116,19 +119,29 @@ test('never truncates a sentence or shows a step without the previous one', () =
   ]);
 });
 
-test('a long procedure shows its first steps and counts the rest', () => {
-  const lines = renderText({ do: [1, 2, 3, 4, 5, 6, 7].map((step) => `Step ${step}.`) });
-  expect(lines.slice(2)).toEqual(['      3. Step 3.', '      Enter: 4 more steps']);
+test('a long procedure uses all rows, and counts the steps that do not fit', () => {
+  const cause = { do: [1, 2, 3, 4, 5, 6, 7].map((step) => `Step ${step}.`) };
+  expect(renderText(cause, 80, 7).at(-1)).toBe('      7. Step 7.');
+  expect(renderText(cause, 80, 6).slice(4)).toEqual(['      5. Step 5.', '      Enter: 2 more steps']);
+});
+
+test('a step that is cut says so', () => {
+  const steps = ['Do this.', ...['uptime', 'free', 'df'].map((command) => onHost(cp3, command)), 'Do that.'];
+  expect(renderText({ do: steps }, 80, 4).slice(2)).toEqual([
+    '           uptime',
+    '      Enter: the rest of step 2 and 1 more step',
+  ]);
 });
 
 test('requests one row per line, and none for a healthy cluster', () => {
   const count = (context: PaneContext) => countAdviceRows(selectAdvice(context), context);
   expect(count(makeAdviceContext({ why: ['one'], do: ['Do this.'], dont: 'do nothing' }))).toEqual({
     first: 1,
+    main: 3,
     all: 3,
   });
   const calm = makePaneContext({
     view: makePaneView([makePaneMember('a', 'cp-1'), makePaneMember('b', 'cp-2', { role: 'leader' })]),
   });
-  expect(count(calm)).toEqual({ first: 0, all: 0 });
+  expect(count(calm)).toEqual({ first: 0, main: 0, all: 0 });
 });

@@ -19,7 +19,7 @@ const renderFooter = (state: Partial<UiState>, columns = 200) => {
   const { host } = makeFakeHost(makeFakeMonitor([makeClusterView([makeMemberView('cp-1')])]));
   return drawFooter(
     selectFooter(buildFrame(host, { ...initialState, ...state }, { glyphs: 'ascii', colors: 'none' }, columns, 24)),
-  );
+  ).flat();
 };
 
 test.each(overlays)('the footer has no conflicting keys in the $kind overlay', (overlay) => {
@@ -52,4 +52,10 @@ test.each([
 ])('shows only the most used keys at %i columns', (columns, expected) => {
   const text = renderFooter({}, columns).map(({ text }) => text);
   expect(text.join('').trimEnd()).toBe(expected);
+});
+
+test.each([10, 61, 62, 200])('a message of %i characters leaves the keys visible', (length) => {
+  const text = renderFooter({ message: { text: 'm'.repeat(length), tone: 'ok' } }, 80).map(({ text }) => text);
+  expect(text.join('')).toContain('m'.repeat(Math.min(length, 79)));
+  expect(text.join('')).toContain('? help   q quit');
 });

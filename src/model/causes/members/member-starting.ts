@@ -169,7 +169,7 @@ const adviseStart = ({ commands }: CauseContext, down: readonly PolledTarget[]):
     hosts: down.length > 2 ? 'the other members' : formatTargetNames(down),
     goal: down.length > 1 ? 'with their existing data directories' : undefined,
   }),
-  ...down.slice(0, 1).flatMap((target) => [commands.processStatus(target), commands.logs(target)]),
+  ...down.slice(0, 1).flatMap((target) => [commands.logs(target), commands.processStatus(target)]),
 ];
 
 /** Advice for when the other members are running, or their state is unknown. */

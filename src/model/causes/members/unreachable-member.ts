@@ -159,7 +159,7 @@ const wordings: Readonly<Record<ConclusionId, (given: Case) => Wording>> = {
   'not-from-here': ({ context, member, witnesses }) => ({
     state: `is unreachable: ${witnesses.failure === 'forbidden' ? 'this host forbids the connection' : 'its name does not resolve'}`,
     proof: describeLease(witnesses),
-    steps: [testFromHere(member, witnesses), context.commands.processStatus(member), context.commands.logs(member)],
+    steps: [testFromHere(member, witnesses), context.commands.logs(member), context.commands.processStatus(member)],
   }),
 };
 
@@ -199,8 +199,8 @@ function describeSilentHost({ context, member, witnesses }: Case): Wording {
         ? `Bring the host of ${member.label} back online`
         : ping(member, 'if it does not respond, bring the host back online'),
       ...listFirewallSteps(member, undefined, 'if the host is up'),
-      context.commands.processStatus(member),
       context.commands.logs(member),
+      context.commands.processStatus(member),
     ],
   };
 }
@@ -226,8 +226,8 @@ const listStartSteps = ({ context: { commands }, member, isRecent }: Case): read
   hasNeverJoined(member.sample)
     ? onHost(member, 'etcdoc rescue quorum', 'it never joined: shows whether a start is safe')
     : commands.startEtcd({ hosts: member.label, isRecent }),
-  commands.processStatus(member),
   commands.logs(member),
+  commands.processStatus(member),
   commands.supervisorStatus(member) ?? 'If it exits again, fix the error that its log shows',
 ];
 

@@ -210,7 +210,7 @@ function listSteps(context: CauseContext, failed: readonly FailedTarget[], failu
   const [first] = failed;
   if (first === undefined) return [];
   const { label, host, port } = first;
-  const processSteps = [context.commands.processStatus(first), context.commands.logs(first)];
+  const processSteps = [context.commands.logs(first), context.commands.processStatus(first)];
   const isLocal = isLoopback(host) || label === localHostLabel || first.member?.sample.host?.etcdProcess !== undefined;
   const networkStep = {
     where: 'from here and from another host',

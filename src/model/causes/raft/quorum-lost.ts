@@ -115,6 +115,7 @@ function describeLoss(context: CauseContext, loss: QuorumLoss): Omit<PossibleCau
       ...downtimeChecks,
       ...slowRequestChecks,
       'linearizable-read',
+      'nothing-committed',
       ...down.flatMap(({ id }) => getFindings(context, ['member-down'], id)),
     ],
     evidence: [
@@ -134,7 +135,7 @@ function describeLoss(context: CauseContext, loss: QuorumLoss): Omit<PossibleCau
       ...listFallbackSteps(context, loss, rebooting),
       ...startable
         .slice(0, Math.max(1, missing))
-        .flatMap((member) => [context.commands.processStatus(member), context.commands.logs(member)]),
+        .flatMap((member) => [context.commands.logs(member), context.commands.processStatus(member)]),
     ],
   };
 }
