@@ -107,13 +107,16 @@ function forecastTrend(growth: DataGrowth, inUse: number, quota: number): Foreca
   };
 }
 
-/** About `count` points, evenly spread over the last `seconds`, newest first. */
+/**
+ * About `count` points, evenly spread over the last `seconds`, newest first. All but the newest are on a fixed grid, so
+ * that the next poll reads the same old samples.
+ */
 function samplePoints(moment: Moment, id: string, seconds: number, count: number): readonly Point[] {
   const start = moment.since(seconds).sampleNumber;
   const step = Math.max(1, Math.floor((moment.sampleNumber - start) / count));
   const inUse = moment.column(inUseColumn, id);
   const points: Point[] = [];
-  for (let sampleNumber = moment.sampleNumber; sampleNumber >= start; sampleNumber -= step) {
+  for (let sampleNumber = moment.sampleNumber; sampleNumber >= start; sampleNumber -= sampleNumber % step || step) {
     const past = moment.earlier(sampleNumber);
     const bytes = inUse.at(sampleNumber);
     if (past && bytes) points.push({ seconds: -moment.secondsSince(past), bytes });

@@ -2,7 +2,7 @@ import { timings } from '../../core/timings.ts';
 import { type AllowanceLookup, establishedSeconds } from './allowance.ts';
 import { findOnset, findRecovery, isClearlyFaster } from './change-points.ts';
 import { capByWatched } from './estimate.ts';
-import { addTally, clearTally, getShareAbove, subtractTally, type Tally } from './tally.ts';
+import { addTally, clearTally, findBound, getShareAbove, subtractTally, type Tally } from './tally.ts';
 
 /** A period in which a latency is a problem. Times are monotonic ms. */
 export type SlowPeriod = {
@@ -74,6 +74,12 @@ export class LatencySeries {
     this.recent = addTally(this.recent, interval);
     const maxSeconds = timings.gateWindowSeconds + interval.seconds / 2;
     while (this.#intervals.length > 1 && this.recent.seconds > maxSeconds) this.#retire(1);
+  }
+
+  /** Whether the member is normal, and the newest interval has nothing that could be above `threshold`. */
+  isQuiet(threshold: number): boolean {
+    const slowCount = this.#intervals.at(-1)?.above[Math.max(0, findBound(this.usual, threshold))];
+    return !slowCount && !this.isSlow && !this.isSuspected;
   }
 
   /** Decides whether the member is slow. `mono` is the end of the newest interval. */

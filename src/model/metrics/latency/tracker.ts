@@ -163,30 +163,32 @@ type JudgeContext = {
   readonly diskDelays: number;
 };
 
-function judgeMember(
-  tracked: TrackedMember,
-  metrics: readonly MetricId[],
-  { moment, peers, diskDelays }: JudgeContext,
-): void {
-  const { harmMono, page } = tracked;
-  const isRecent = (mono = Number.NEGATIVE_INFINITY) => moment.secondsSince({ mono }) <= timings.gateWindowSeconds;
+function judgeMember(tracked: TrackedMember, metrics: readonly MetricId[], context: JudgeContext): void {
   let { judgments } = tracked.latency;
   for (const metric of metrics) {
-    const series = tracked.series.get(metric);
-    if (series === undefined) continue;
-    const entry = metricRegistry[metric];
-    const { levels = {}, latency } = entry;
-    const listPeers = () => peers.flatMap((peer) => (peer === tracked ? [] : (peer.series.get(metric)?.normal ?? [])));
-    const hasHarm = isRecent(harmMono) || isRecent(series.lastSlowPeriod?.toMono);
-    const limit = latency === 'disk' ? createLimit(levels, listPeers) : undefined;
-    const allow = limit ? allowDurations(levels.warning ?? 0, limit, hasHarm) : allowEvents(diskDelays);
-    series.judge(page?.mono ?? moment.mono, allow);
-    const isCalm = judgments[metric]?.state === 'normal' && !series.isSlow && !series.isSuspected;
-    if (isCalm && !tracked.isDue) continue;
-    if (latency === 'disk') series.adoptImprovement(findBound(series.usual, levels.warning ?? 0));
-    const hasUnfitPeer = peers.some((peer) => peer !== tracked && peer.latency.judgments[metric]?.isUnfit);
-    const judgment = updateJudgment(judgments[metric], { entry, series, moment, diskDelays, limit, hasUnfitPeer });
+    const judgment = judgeMetric(tracked, metric, context);
     if (judgment !== judgments[metric]) judgments = { ...judgments, [metric]: judgment };
   }
   if (judgments !== tracked.latency.judgments) tracked.latency = { ...tracked.latency, judgments };
+}
+
+function judgeMetric(tracked: TrackedMember, metric: MetricId, context: JudgeContext): LatencyJudgment | undefined {
+  const series = tracked.series.get(metric);
+  const last = tracked.latency.judgments[metric];
+  const entry = metricRegistry[metric];
+  const warning = entry.levels?.warning ?? 0;
+  const canWait = last?.state === 'normal' && !tracked.isDue;
+  if (series === undefined || (canWait && series.isQuiet(warning))) return last;
+  const { moment, diskDelays } = context;
+  const peers = context.peers.filter((peer) => peer !== tracked);
+  const listPeers = () => peers.flatMap((peer) => peer.series.get(metric)?.normal ?? []);
+  const isRecent = (mono = Number.NEGATIVE_INFINITY) => moment.secondsSince({ mono }) <= timings.gateWindowSeconds;
+  const hasHarm = isRecent(tracked.harmMono) || isRecent(series.lastSlowPeriod?.toMono);
+  const limit = entry.latency === 'disk' ? createLimit(entry.levels ?? {}, listPeers) : undefined;
+  const allow = limit ? allowDurations(warning, limit, hasHarm) : allowEvents(diskDelays);
+  series.judge(tracked.page?.mono ?? moment.mono, allow);
+  if (canWait && !series.isSlow && !series.isSuspected) return last;
+  if (limit) series.adoptImprovement(findBound(series.usual, warning));
+  const hasUnfitPeer = peers.some((peer) => peer.latency.judgments[metric]?.isUnfit);
+  return updateJudgment(last, { entry, series, moment, diskDelays, limit, hasUnfitPeer });
 }
