@@ -68,8 +68,10 @@ const blocksEveryQuorum = ({ view: { members, quorum } }: CauseContext, slow: re
   members.filter(isVoter).length - slow.length < quorum.needed;
 
 /** The median is steadier than the p99 of a short period. */
-const getFsync = ({ readings: { walFsyncP99 }, latency }: MemberView): number =>
-  walFsyncP99.median?.value ?? latency?.judgments.walFsyncP99?.usualMedian ?? walFsyncP99.value ?? 0;
+function getFsync({ readings: { walFsyncP99 }, latency }: MemberView): number {
+  const { isUnfit, usualMedian } = latency?.judgments.walFsyncP99 ?? {};
+  return walFsyncP99.median?.value ?? (isUnfit ? usualMedian : undefined) ?? walFsyncP99.value ?? 0;
+}
 
 const getShownFsync = ({ readings }: MemberView): number => getShownValue(readings.walFsyncP99) ?? 0;
 
