@@ -161,7 +161,7 @@ export const keyScripts: Readonly<Record<string, readonly KeyPress[]>> = {
     ['f', /^Columns /m],
     ['down', /^> \[~\] commit/m],
     ['space', /^> \[ \] commit/m],
-    ['f', /MEMBER .* FSYNC p99( \S+)? +LAG/],
+    ['f', /MEMBER .* FSYNC p99( \S+)? +USUAL +LAG/],
     ['f', /^Columns /m],
     ['down', /^> \[ \] commit/m],
     ['enter', /^> \[x\] commit/m],
