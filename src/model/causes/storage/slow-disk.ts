@@ -69,8 +69,9 @@ const blocksEveryQuorum = ({ view: { members, quorum } }: CauseContext, slow: re
 
 /** The median is steadier than the p99 of a short period. */
 function getFsync({ readings: { walFsyncP99 }, latency }: MemberView): number {
-  const { isUnfit, usualMedian } = latency?.judgments.walFsyncP99 ?? {};
-  return walFsyncP99.median?.value ?? (isUnfit ? usualMedian : undefined) ?? walFsyncP99.value ?? 0;
+  const { state, isUnfit, usualMedian } = latency?.judgments.walFsyncP99 ?? {};
+  const hasChanged = state === 'slow' && !isUnfit;
+  return walFsyncP99.median?.value ?? (hasChanged ? undefined : usualMedian) ?? walFsyncP99.value ?? 0;
 }
 
 const getShownFsync = ({ readings }: MemberView): number => getShownValue(readings.walFsyncP99) ?? 0;
