@@ -18,7 +18,7 @@ export type Check = CheckTraits & {
   readonly id: CheckId;
   readonly title: string;
   /** The text of its findings is a measurement or in the past tense, so it needs no `past` form. */
-  readonly hasTimelessText?: true;
+  readonly isTextTenseNeutral?: true;
   /** For the documentation only, like `thresholdNote`. */
   readonly inputs: string;
   readonly thresholdNote?: string | undefined;

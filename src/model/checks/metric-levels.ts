@@ -41,7 +41,7 @@ export function createLevelCheck(metric: AnyMetricId, rule: LevelCheck): Check {
       const shorter = [...(usual ? [`${brief}, ${usual}`] : []), `${shortTitle} ${comparison}`, brief];
       return { ...breach, unit, text, shorter, remedy: rule.remedy, source: rule.source };
     },
-    hasTimelessText: true,
+    isTextTenseNeutral: true,
     evaluate: hasBaseline(metric) ? (facts, { config }) => reportUsualLatency(metric, facts, config) : undefined,
     unmeasured: (facts, { getLevels }) => (hasThresholds(getLevels(metric)) ? listMissingReadings(facts, metric) : []),
     isInconclusive: (_, member) => inconclusiveReasons.has(member && getReading(member, metric).unknown?.reason),

@@ -89,8 +89,8 @@ export function followsStarvation(moment: Moment, id: string): boolean {
   });
 }
 
-/** Whether this is a member's first prompt page after a run of late ones. A page needs CPU time, but no disk. */
-export function endsLatePages(moment: Moment, id: string): boolean {
+/** Whether this is a member's first fast scrape after a run of slow ones. A scrape needs CPU time, but no disk. */
+export function followsSlowScrapes(moment: Moment, id: string): boolean {
   const isLate = (past: Moment) => {
     const member = past.member(id);
     return member !== undefined && hasSlowScrape(member);

@@ -134,7 +134,7 @@ export function describeEndedIncident({ cause, names, findings }: IncidentSummar
 }
 
 const findPastForm = (finding: Finding): Message | undefined =>
-  finding.past ?? (findCheck(finding.check)?.hasTimelessText && finding);
+  finding.past ?? (findCheck(finding.check)?.isTextTenseNeutral && finding);
 
 /** The duration of a problem that came and went includes the pauses, so every form of its label says so. */
 export function markIntermittent(label: EntryLabel): EntryLabel {

@@ -197,7 +197,7 @@ export const isSaturated = ({ readings }: ShortageSubject): boolean =>
  * distance would delay all responses equally, and would not affect etcd's internal timings.
  */
 export function inferShortage(moment: Moment, member: ShortageSubject): Shortage | undefined {
-  // A late page continues a starvation that timeouts have interrupted.
+  // A slow scrape after a few timeouts means that the member is still starved.
   const isLate = member.sample.metrics !== undefined && hasSlowScrape(member.sample);
   const last = findSlowResponses(moment, member.id, isLate ? responseWindowSeconds : maxPauseSeconds);
   const { statusError } = member.sample;

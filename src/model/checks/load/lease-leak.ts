@@ -11,7 +11,7 @@ const source = 'well-behaved clients revoke about as many leases as they request
 export const leaseLeakCheck: Check = {
   id: 'lease-leak',
   title: 'lease leak',
-  hasTimelessText: true,
+  isTextTenseNeutral: true,
   alertText: 'leases are granted faster than they end',
   alertRemedy: 'Find the client that takes a lease per request, and make it reuse or revoke them.',
   unit: 'count',

@@ -110,7 +110,7 @@ const loadThresholds = { info: 1000, warning: 8000 };
 export const writeLoadCheck: Check = {
   id: 'write-load',
   title: 'write load',
-  hasTimelessText: true,
+  isTextTenseNeutral: true,
   alertText: 'the write rate is high',
   alertRemedy: 'Run etcdoc diagnose writers on an etcd node to find the client.',
   unit: 'perSecond',

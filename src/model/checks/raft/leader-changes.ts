@@ -19,7 +19,7 @@ const windowSeconds = leaderChangeThreshold.seconds;
 export const leaderChangesCheck: Check = {
   id: 'leader-changes',
   title: 'leader changes',
-  hasTimelessText: true,
+  isTextTenseNeutral: true,
   alertText: 'the leader keeps changing',
   unit: 'count',
   runbook: 'leader-changes',
@@ -66,7 +66,7 @@ const getThresholds = ({ thresholds, getLevels }: CheckContext): CheckContext['t
 export const leaderLostCheck: Check = {
   id: 'leader-lost',
   title: 'member keeps losing the leader',
-  hasTimelessText: true,
+  isTextTenseNeutral: true,
   alertText: 'the member keeps losing the leader',
   alertRemedy: 'Check its peer network and CPU, and compare its --election-timeout with that of the others.',
   runbook: 'leader-changes',

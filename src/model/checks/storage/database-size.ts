@@ -63,7 +63,7 @@ const minRiseSeconds = 25;
 export const growthForecastCheck: Check = {
   id: 'growth-forecast',
   title: 'growth forecast',
-  hasTimelessText: true,
+  isTextTenseNeutral: true,
   alertText: 'the database will reach its quota at its current growth',
   unit: 'seconds',
   runbook: 'database-full',
@@ -119,7 +119,7 @@ const minRevisions = 1000;
 export const compactionCheck: Check = {
   id: 'compaction-stalled',
   title: 'compaction stalled',
-  hasTimelessText: true,
+  isTextTenseNeutral: true,
   alertText: 'the history is not being compacted',
   alertRemedy: "Check the API server's --etcd-compaction-interval, or etcd's --auto-compaction-retention.",
   unit: 'seconds',

@@ -9,7 +9,7 @@ import { type Check, markUnmeasuredIfNoApi } from '../check.ts';
 export const rollbackCheck: Check = {
   id: 'went-back',
   title: 'data rolled back',
-  hasTimelessText: true,
+  isTextTenseNeutral: true,
   alertText: 'the data has gone back to an older state',
   alertRemedy: 'Find out whether a snapshot was restored or an empty cluster was started. Keep every data directory.',
   runbook: 'data-inconsistency',

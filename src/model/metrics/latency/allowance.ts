@@ -24,7 +24,7 @@ const stallSeconds = 1;
 const minStalls = 3;
 
 /**
- * The past never excuses more than the `limit`. `hasHarm` means that the member has recently seen an election, a failed
+ * The allowance never exceeds the `limit`. `hasHarm` means that the member has recently seen an election, a failed
  * proposal or a slow period.
  */
 export const allowDurations =

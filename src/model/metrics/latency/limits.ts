@@ -10,7 +10,7 @@ import {
   tailShare,
 } from './tally.ts';
 
-// How bad a disk's latency is. No past excuses what these limits rule out.
+// Absolute limits for disk latency. They apply whatever the member's baseline is.
 
 /** A latency is far slower than another from this factor on, which is two buckets of etcd's histograms. */
 export const farFactor = 4;

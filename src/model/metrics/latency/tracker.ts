@@ -3,7 +3,7 @@ import { timings } from '../../core/timings.ts';
 import type { Moment } from '../../history/moment.ts';
 import { type PageSpan, sumIncrease } from '../../history/page-span.ts';
 import { getProcessAge } from '../../history/process-start.ts';
-import { endsLatePages, followsStarvation } from '../../history/stalls.ts';
+import { followsSlowScrapes, followsStarvation } from '../../history/stalls.ts';
 import { isLearner } from '../../sample/access.ts';
 import type { MemberSample, MetricsSample } from '../../sample/sample.ts';
 import { evaluateQuery } from '../evaluate-query.ts';
@@ -81,7 +81,7 @@ function addPage(tracked: TrackedMember, member: MemberSample, moment: Moment): 
   tracked.page = page;
   tracked.ownReads = member.ownReads;
   const wasStarved = followsStarvation(moment, member.id);
-  if ((wasStarved || endsLatePages(moment, member.id)) && endCpuWaits(tracked, page)) return true;
+  if ((wasStarved || followsSlowScrapes(moment, member.id)) && endCpuWaits(tracked, page)) return true;
   if (wasStarved) return false;
   const age = getProcessAge(page, moment.at);
   const restarted = moment.memberChanges(member.id, 'reset').at(-1)?.sampleNumber === moment.sampleNumber;
