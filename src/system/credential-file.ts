@@ -1,6 +1,7 @@
 import { dirname, join, parse, resolve } from 'node:path';
 import { quoteShellArg } from '../util/strings.ts';
 import { HungError } from './guarded-fs/call-queue.ts';
+import { splitProcessRoot } from './guarded-fs/file-systems.ts';
 import { createFileKindError, detectFileKind } from './input/file-kinds.ts';
 import { describeFileError, type FileFix } from './input/input-error.ts';
 import { decodeText, hasTooManyLines, isText, maxSmallFileLines } from './input/text.ts';
@@ -44,14 +45,16 @@ export function readCredentialFile(file: CredentialFile): Buffer {
 }
 
 const lastContents = new Map<string, Buffer>();
-const maxRememberedFiles = 64;
+const maxProcessFiles = 64;
 
 /** Returns the cached content if the disk hangs, so that alerts can still be sent with a token from that disk. */
 export function readDespiteHang(path: string): Buffer {
   try {
     const bytes = readRegularFile(path);
-    // The configured files are read first, so a full cache skips only the files of later etcd processes.
-    if (lastContents.has(path) || lastContents.size < maxRememberedFiles) lastContents.set(path, bytes);
+    lastContents.set(path, bytes);
+    // Each restart of an etcd in a container adds paths under its process root, so the oldest of those are evicted.
+    const ofProcesses = [...lastContents.keys()].filter((key) => splitProcessRoot(key).procDir !== undefined);
+    for (const key of ofProcesses.slice(0, -maxProcessFiles)) lastContents.delete(key);
     return bytes;
   } catch (error) {
     const last = lastContents.get(path);

@@ -166,6 +166,27 @@ test('a hang keeps the last token and watched value, and is not reported for an 
   expect(watched.current()).toBe('newer');
 });
 
+test('after many restarts of etcd, a hang keeps the token of its current process and a configured one', async () => {
+  const save = (directory: string) => {
+    mkdirSync(directory, { recursive: true });
+    const path = join(directory, 'token');
+    writeFileSync(path, 'secret');
+    readSecret({ path }, 'token');
+    return path;
+  };
+  const directory = makeDirectory();
+  const configured = save(directory);
+  const ofProcesses = Array.from({ length: 100 }, (_, pid) => save(join(directory, `proc/${pid}/root`)));
+  const readDuringHang = (path = '') => {
+    using _ = vi.spyOn(deferredFs, 'readFile').mockImplementation(() => {
+      throw new HungError(path);
+    });
+    return readSecret({ path }, 'token');
+  };
+  expect([configured, ofProcesses.at(-1)].map(readDuringHang)).toEqual(['secret', 'secret']);
+  expect(() => readDuringHang(ofProcesses[0])).toThrow('is not responding');
+});
+
 test('the helper process passes on bytes and error codes, and its calls fail once it is gone', async () => {
   const directory = makeDirectory();
   writeFileSync(join(directory, 'file'), Buffer.from([0, 255, 10, 13]));
