@@ -46,7 +46,7 @@ import { createSupervisionSteps, type SupervisionSteps } from './supervision.ts'
 export type Commands = SupervisionSteps & {
   /** See `buildLogStep`. */
   readonly logs: (target: CommandTarget, remark?: string) => CommandStep;
-  /** Shows whether etcd is running on a member's host. It follows `logs`, which a step that is cut then keeps. */
+  /** Shows whether etcd is running on a member's host. List it after `logs`, as truncation drops later commands. */
   readonly processStatus: (target: CommandTarget, remark?: string) => CommandStep;
   /** Runs etcdoc against the same cluster, through the member `via` if that matters. */
   readonly etcdoc: (args: string, remark?: string, via?: CommandTarget) => CommandStep;

@@ -15,7 +15,7 @@ import { sanitizeSteps, toStepSpans } from '../widgets/steps.ts';
 export type Advice = Pick<Diagnosis, 'why' | 'do' | 'exports' | 'dont'> & {
   /** The headlines of the other problems. */
   readonly others: readonly string[];
-  /** Those of `others` that name a cause. The rest repeat an alert. */
+  /** The entries of `others` that name a cause. The rest repeat an alert. */
   readonly otherCauses: readonly string[];
   readonly canAct: boolean;
 };

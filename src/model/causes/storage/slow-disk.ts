@@ -52,8 +52,8 @@ export const slowDisk: CauseDefinition = {
 };
 
 /**
- * A commit also needs CPU time, so a slow commit alone does not prove a slow disk. Returns how the fsync is if it does
- * not explain the commits. One that is above its threshold explains commits that have always been this slow.
+ * A commit also needs CPU time, so a slow commit alone does not prove a slow disk. Returns undefined if the fsync
+ * latency can explain the slow commits, which includes a disk on which both have always been high.
  */
 function describeFsync({ readings: { walFsyncP99, backendCommitP99 }, latency }: MemberView): string | undefined {
   if (walFsyncP99.level !== 'ok' || latency?.judgments.walFsyncP99?.state === 'suspected') return undefined;

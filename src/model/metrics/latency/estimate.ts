@@ -12,7 +12,7 @@ import {
 
 // The figures that are displayed. The p99 of a few dozen operations is their maximum, which says little about a disk.
 
-/** A tail counts only as far as it exceeds a hundredth by more than chance. Many operations give the plain p99. */
+/** A lower confidence bound for the p99. It approaches the plain p99 as the number of operations grows. */
 export function estimateP99(tally: Tally): number | undefined {
   const count = tailShare * tally.total;
   return getTallyQuantile(tally, Math.max(0.5, 1 - (count + Math.sqrt(2 * count)) / tally.total));
@@ -25,7 +25,7 @@ export function capByWatched(past: Tally, watched: Tally): Tally {
   return { ...past, above: past.above.map((count, index) => count && Math.min(count, cap(past.bounds[index] ?? 0))) };
 }
 
-/** The p99 of the usual operations, moved only as far as the recent ones demand. */
+/** The usual p99, adjusted only where the recent operations differ by more than chance. */
 export function estimateCurrentP99(usual: Tally, recent: Tally): number | undefined {
   if (usual.total <= 0 || recent.total <= 0) return estimateP99(recent);
   const capped = capByWatched(usual, recent);

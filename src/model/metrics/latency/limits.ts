@@ -12,7 +12,7 @@ import {
 
 // Absolute limits for disk latency. They apply whatever the member's baseline is.
 
-/** A latency is far slower than another from this factor on, which is two buckets of etcd's histograms. */
+/** Latencies that differ by this factor are far apart. It equals two buckets of etcd's histograms. */
 export const farFactor = 4;
 
 /** Returns the share of operations that can take longer than `bound` seconds. `own` is what the disk has shown. */
@@ -27,8 +27,8 @@ export const createFixedLimit =
   };
 
 /**
- * Adds what the other voters show to be possible. A member is compared with most of them in full. It is compared with
- * the fastest one by its median, because a write waits for a quorum, however fast the rest is.
+ * Tightens the fixed limit by comparison with the other voters. The whole distribution is compared with most of them.
+ * The median is also compared with the fastest one, because a write waits for a quorum, however fast the rest is.
  */
 export function createLimit(levels: Levels, listPeers: () => readonly Tally[]): Limit {
   const fixed = createFixedLimit(levels);

@@ -41,7 +41,6 @@ function adoptImprovement(known: UsualLink, total: TotalRoundTrip, at: number): 
   return { ...total, mean, p90: usualFactor * mean, since: at };
 }
 
-/** What all links together show. */
 type Distances = {
   /** The lowest usual p90 of all links. */
   readonly fastest: number;
