@@ -23,6 +23,7 @@ import {
 } from '../../model/sample/kubernetes-sample.ts';
 import {
   faultEffects,
+  type PodError,
   type StartFault,
   type StartInspection,
   type SupervisorSample,
@@ -189,6 +190,10 @@ export const localNodeSchema = z.object({
   isPending: z.boolean().optional(),
   faults: startFaults,
   supervisor: supervisor.optional(),
+  podError: z
+    .object({ text: zText, at: zNumber, logFile: zText.optional() } satisfies FieldSchemas<PodError>)
+    .optional(),
+  ignoredPeers: z.array(zText).optional(),
   apiServer: clientProbe.optional(),
   ownClient: clientProbe.optional(),
 } satisfies FieldSchemas<LocalNode>);

@@ -26,11 +26,9 @@ import {
 import { causeDefinitions } from './causes.ts';
 import { listEndedCauses, retainCause, toDisturbance } from './ended-causes.ts';
 import { getFindings } from './evidence.ts';
-import { addGeneralEvidence, addLocalEvidence, describeUnexplained } from './general-evidence.ts';
-import { addNodeEvidence } from './host/local-node.ts';
-import { applyLoggedReason } from './logged-reason.ts';
+import { addGeneralEvidence, describeUnexplained } from './general-evidence.ts';
+import { applyLocalEvidence, listLocalEvidence } from './local/apply-evidence.ts';
 import { addSeriesClause } from './members/flapping.ts';
-import { withMemberExit } from './members/server-log-evidence.ts';
 import { compareRanks, rankCause } from './ranking.ts';
 import { isCausedByDefrag } from './storage/defragmentation.ts';
 import { diskChecks } from './storage/slow-disk.ts';
@@ -126,14 +124,13 @@ function retainFindings({ view, findings, alerts }: CauseContext): readonly Find
 }
 
 /** Returns the current causes, worst first. Omits a cause if others already explain all its supporting findings. */
-function evaluateCauses(context: CauseContext): Cause[] {
+function evaluateCauses(base: CauseContext): Cause[] {
+  const evidence = listLocalEvidence(base);
+  const context = { ...base, explained: evidence.flatMap(({ symptoms = [] }) => symptoms) };
   const found = causeDefinitions.flatMap((definition) =>
-    toList(definition.find(context)).map((cause) => ({
-      definition,
-      cause: withMemberExit(context, definition, cause),
-    })),
+    toList(definition.find(context)).map((cause) => ({ definition, cause })),
   );
-  const candidates = applyLoggedReason(context, found).map(({ definition, cause: proposed }) => {
+  const candidates = applyLocalEvidence(context, evidence, found).map(({ definition, cause: proposed }) => {
     const cause = addSeriesClause(context, proposed);
     const consequences = findConsequences(context, cause);
     const rank = rankCause(definition.id, { ...cause, severity: deriveSeverity(cause, consequences) });
@@ -152,13 +149,7 @@ function evaluateCauses(context: CauseContext): Cause[] {
     // Findings that a worse cause explains do not raise the severity of this one.
     const severity = deriveSeverity(cause, explains);
     accepted.push({
-      ...toCause(
-        context,
-        definition,
-        addNodeEvidence(context, addLocalEvidence(context, definition, addGeneralEvidence(context, cause), explains)),
-        severity,
-        explains,
-      ),
+      ...toCause(context, definition, addGeneralEvidence(context, cause), severity, explains),
       displaced: [],
     });
   }

@@ -16,7 +16,7 @@ export type CauseDefinition = ProblemTraits & {
   readonly title: string;
   /** The causes that this one can look like, or whose findings it accounts for. */
   readonly outranks?: readonly CauseId[] | undefined;
-  /** The ids of the log patterns whose reason this cause names more exactly. */
+  /** The ids of the log patterns whose reason this cause names more exactly. It absorbs their warnings. */
   readonly explainsLog?: readonly string[] | undefined;
   /** The cause is a state that has many reasons, so it is open to local evidence even when it is certain. */
   readonly lacksReason?: true;
@@ -51,8 +51,6 @@ export type PossibleCause = {
   readonly brief?: string | undefined;
   /** Shown only while `assessService` says that reads and writes work, unless `hasOutageEffect` is set. */
   readonly effect?: string | undefined;
-  /** The headline and the evidence already quote the local log. */
-  readonly isLogged?: boolean | undefined;
   readonly isForecast?: boolean | undefined;
   readonly affectsClients?: boolean | undefined;
   /** Strongest first. If empty, the texts of the supporting findings are used. */
@@ -76,7 +74,12 @@ export type PossibleCause = {
   readonly consequences?: readonly (CheckId | Finding)[] | undefined;
   /** Like `consequences`, but limited to findings about the same subject. */
   readonly ownConsequences?: readonly CheckId[] | undefined;
+  /** For a cause about several members, what remains to be said once this host knows why one of them is away. */
+  readonly besideReason?: ((member: MemberView | undefined) => Remainder) | undefined;
 };
+
+/** `lead` precedes the reason in the headline. The evidence and the steps follow those of the reason. */
+export type Remainder = Pick<PossibleCause, 'evidence' | 'steps' | 'effect' | 'dont'> & { readonly lead?: string };
 
 /** Evidence or a step. Details appear only in the full output. */
 export type Detailed<T> = T | { readonly detail: T };
@@ -95,6 +98,8 @@ export type CauseContext = {
   readonly commands: Commands;
   /** The causes of earlier samples, the oldest first. */
   readonly earlierCauses?: readonly Cause[] | undefined;
+  /** The symptoms whose reason this host knows. */
+  readonly explained?: readonly Finding[] | undefined;
 };
 
 /** The symptoms of a member that lacks its peers. Until it has joined them, it serves no clients either. */

@@ -80,3 +80,7 @@ export const suggestClientCheck = (member: MemberView, remark = 'shows the conne
 
 export const checkOnHost = (member: MemberView): Step =>
   onHost(member, 'etcdoc check', 'reads its metrics, process and log');
+
+/** The repeated warning about TLS connections to the client port. */
+export const findRejectedClient = (context: CauseContext): Finding | undefined =>
+  getFindings(context, ['log-warning']).find(({ logged }) => logged?.isAboutClient);

@@ -1,6 +1,5 @@
 import { formatInteger, formatRatio, joinLabels } from '../../util/format.ts';
 import { findCheck } from '../checks/custom-thresholds.ts';
-import { getWorstSeverity } from '../core/severity.ts';
 import { isPresent, type Optional, onHost } from '../core/step.ts';
 import type { CheckTag } from '../core/traits.ts';
 import { getPageSpan, rankIncreases } from '../history/page-span.ts';
@@ -11,16 +10,9 @@ import type { Finding } from '../view/finding.ts';
 import { findDifferences } from '../view/member-differences.ts';
 import { isSaturated } from '../view/shortage.ts';
 import type { MemberView } from '../view/view.ts';
-import {
-  type CauseContext,
-  type CauseDefinition,
-  connectionChecks,
-  detail,
-  type PossibleCause,
-} from './cause-definition.ts';
+import { type CauseContext, connectionChecks, detail, type PossibleCause } from './cause-definition.ts';
 import { shortageSteps } from './host/shortage-steps.ts';
-import { listLocalFacts } from './local-process.ts';
-import { needsReason, quoteLocalLog } from './logged-reason.ts';
+import { listBackground } from './local/apply-evidence.ts';
 
 /** Adds the evidence that applies to any cause: a saturated host, and how its member differs from the others. */
 export function addGeneralEvidence(context: CauseContext, cause: PossibleCause): PossibleCause {
@@ -58,28 +50,6 @@ export function addGeneralEvidence(context: CauseContext, cause: PossibleCause):
   };
 }
 
-/** Adds what the local log and process show. These facts come before a guess, and after the proof of a sure cause. */
-export function addLocalEvidence(
-  context: CauseContext,
-  definition: CauseDefinition,
-  cause: PossibleCause,
-  explains: readonly Finding[],
-): PossibleCause {
-  if (cause.isLogged || (cause.severity ?? getWorstSeverity(explains)) === 'info') return cause;
-  const isSure = !needsReason(definition, cause);
-  // Of a member that is certainly down, the log of a peer only says that it is unreachable.
-  const isDown = definition.reportsDowntime === true && cause.confidence === 'high';
-  const facts = [
-    ...(isSure ? [] : listLocalFacts(context, cause.support)),
-    quoteLocalLog(context, isSure || isDown),
-  ].filter(isPresent);
-  if (facts.length === 0) return cause;
-  const own = cause.evidence.some(isPresent) ? cause.evidence.filter(isPresent) : cause.support.map(({ text }) => text);
-  // The measured symptom stays first. In an outage, nothing was measured.
-  const position = isSure ? own.length : definition.hasOutageEffect ? 0 : 1;
-  return { ...cause, evidence: [...new Set(own.toSpliced(position, 0, ...facts))] };
-}
-
 /** Marks a symptom that no cause explains, and adds the available evidence and the diagnostic to run next. */
 export function describeUnexplained(context: CauseContext, finding: Finding): Finding {
   const { members } = context.view;
@@ -87,7 +57,7 @@ export function describeUnexplained(context: CauseContext, finding: Finding): Fi
   const { tags = [], diagnostic } = findCheck(finding.check) ?? {};
   const isSymptom = tags.some((tag) => symptomTags.includes(tag));
   const isOpen = finding.severity !== 'info' && (isSymptom || connectionChecks.includes(finding.check));
-  const facts = isOpen ? [...listLocalFacts(context, [finding]), quoteLocalLog(context, false)].filter(isPresent) : [];
+  const facts = isOpen ? listBackground(context, { support: [finding] }) : [];
   if (!member || !diagnostic || !isSymptom)
     return facts.length === 0 ? finding : { ...finding, evidence: [...(finding.evidence ?? []), ...facts] };
   const evidence = [

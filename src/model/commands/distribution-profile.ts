@@ -28,6 +28,8 @@ export type DistributionProfile = {
   /** For hosts without a shell: wraps the log and status commands. `shellHint` then says how to get a shell. */
   readonly wrapCommand?: ((target: CommandTarget, command: string) => CommandStep) | undefined;
   readonly shellHint?: string | undefined;
+  /** Where the user sets etcd's flags, if the distribution generates its settings at each start. */
+  readonly flagsPlace?: string | undefined;
   readonly certRenewal: Step;
   readonly backups?: BackupLocations | undefined;
   /** The distribution's own snapshot command. */

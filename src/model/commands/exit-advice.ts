@@ -10,6 +10,7 @@ type ExitDetails = {
   readonly host?: { readonly label: string } | undefined;
   readonly manifest?: string | undefined;
   readonly configFile?: string | undefined;
+  readonly flagsPlace?: string | undefined;
   readonly dataDir?: string | undefined;
   readonly walDir?: string | undefined;
   /** The command that replaces this member. */
@@ -23,14 +24,14 @@ export type ExitAdvice = {
   readonly meaning?: string | undefined;
   /** The fix comes first. */
   readonly steps: (details: ExitDetails) => readonly Optional<Step>[];
-  /** etcd's error names no file, so a fault with this effect replaces the reason and the first step. */
+  /** A fault with this effect gives the first step, and the reason if etcd's error has no subject. */
   readonly faultEffect?: StartFault['effect'] | undefined;
   /** The steps include the restart, or a restart would not help. */
   readonly coversRestart?: true | undefined;
 };
 
-const locateSettings = ({ manifest, configFile }: ExitDetails): string =>
-  manifest ?? (configFile && `${configFile} (see etcd-arg)`) ?? "etcd's arguments, environment or config file";
+const locateSettings = ({ manifest, flagsPlace }: ExitDetails): string =>
+  manifest ?? flagsPlace ?? "etcd's arguments, environment or config file";
 
 const run = ({ host }: ExitDetails, command: string, remark: string): Step => onHost(host ?? '', command, remark);
 
@@ -52,12 +53,13 @@ const exitAdvice = {
     reason: ({ subject }) => subject && `unknown flag ${subject}`,
     meaning:
       'This release does not start with that flag. 3.6 removed the v2 API and proxy flags, and 3.7 removed every --experimental-... flag.',
-    steps: ({ subject = 'that flag', manifest = "etcd's arguments" }) => [
-      `Remove ${subject} from ${manifest}`,
+    faultEffect: 'exit',
+    steps: ({ subject = 'that flag', manifest, flagsPlace }) => [
+      `Remove ${subject} from ${manifest ?? flagsPlace ?? "etcd's arguments"}`,
       subject.startsWith('--experimental-') && 'If you need its effect, find its successor in etcd --help',
     ],
   },
-  'bad-setting': { steps: (details) => [`Correct that setting in ${locateSettings(details)}`] },
+  'bad-setting': { faultEffect: 'exit', steps: (details) => [`Correct that setting in ${locateSettings(details)}`] },
   'bad-tls-file': {
     faultEffect: 'tls',
     steps: (details) => [
@@ -83,6 +85,7 @@ const exitAdvice = {
     ],
   },
   'file-missing': {
+    faultEffect: 'exit',
     reason: ({ subject }) => subject && `${subject} does not exist`,
     steps: (details) => [`Restore that file, or correct its path in ${locateSettings(details)}`],
   },
@@ -129,6 +132,7 @@ const exitAdvice = {
     ],
   },
   'not-run': {
+    faultEffect: 'exit',
     meaning: 'systemd could not run etcd, because something that its unit names is missing or not accessible.',
     steps: () => ['Correct the executable, user, directory or environment file in its systemd unit'],
   },
@@ -184,6 +188,7 @@ const exitAdvice = {
     ],
   },
   fatal: {
+    faultEffect: 'exit',
     steps: (details) => [
       `Fix this error if it names a setting or a file. Check recent changes to ${locateSettings(details)}`,
       ...adviseInspect('').steps(details),

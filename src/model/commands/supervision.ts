@@ -21,6 +21,8 @@ export type SupervisionSteps = {
   readonly supervisorStatus: (target: CommandTarget) => Step | undefined;
   /** `condition` is a phrase such as "only once the host is healthy". */
   readonly restartEtcd: (target: CommandTarget, condition: string) => DisruptiveStep;
+  /** Makes etcd use corrected settings. Undefined if the kubelet does that by itself. */
+  readonly restartAfterFix: (target: CommandTarget, isInPod: boolean) => Step | undefined;
   /** Appends where to set a flag, if the distribution generates etcd's config. */
   readonly locateFlags: (advice: string, key?: 'etcd-arg' | 'kube-apiserver-arg') => string;
   /** Sets the quota and restarts etcd. `goal` starts the sentence: "Raise the quota to 4.0G". */
@@ -29,10 +31,12 @@ export type SupervisionSteps = {
   readonly findSetting: (where: string, pattern: string, remark: string) => Step | undefined;
   /** The distribution's config file that holds those flags. */
   readonly configFile: string | undefined;
+  /** Where the user sets etcd's flags, if the distribution generates its settings. */
+  readonly flagsPlace: string | undefined;
 };
 
 export const createSupervisionSteps = (
-  { name, configFile, manifest, startingUnit, quotaSetting, supervisor, wrapCommand }: DistributionProfile,
+  { name, configFile, flagsPlace, manifest, startingUnit, quotaSetting, supervisor, wrapCommand }: DistributionProfile,
   connection: ConnectionSettings,
 ): SupervisionSteps => ({
   startEtcd: ({ hosts, goal, isRecent }) => {
@@ -51,6 +55,12 @@ export const createSupervisionSteps = (
     const command = typeof supervisor.restart === 'string' ? supervisor.restart : supervisor.restart(connection);
     const step = wrapCommand?.(target, command) ?? onHost(target, command);
     return disruptive({ ...step, remark: `restarts etcd; ${condition}` });
+  },
+  restartAfterFix: (target, isInPod) => {
+    if (flagsPlace === undefined)
+      return isInPod ? undefined : 'After the fix, restart etcd unless it restarts automatically';
+    const command = `systemctl restart ${startingUnit} --no-block`;
+    return onHost(target, command, `after the fix; until then, ${name} keeps the old settings`);
   },
   locateFlags: (advice, key = 'etcd-arg') =>
     configFile === undefined ? advice : `${advice}. ${name} reads flags from ${key} in ${configFile} when it restarts`,
@@ -74,4 +84,5 @@ export const createSupervisionSteps = (
   findSetting: (where, pattern, remark) =>
     configFile === undefined ? undefined : onHost(where, `grep -rE '${pattern}' ${configFile}* | sort`, remark),
   configFile,
+  flagsPlace,
 });

@@ -46,6 +46,9 @@ export type SupervisorSample = {
   readonly lastError?: string | undefined;
 };
 
+/** Why the kubelet cannot start etcd's pod, as it logged at `at` (wall ms) to `logFile`, or else to the journal. */
+export type PodError = { readonly text: string; readonly at: number; readonly logFile?: string | undefined };
+
 const stateTexts: Readonly<Record<SupervisorSample['state'], string>> = {
   running: 'is running',
   starting: 'has not finished starting',

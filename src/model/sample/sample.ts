@@ -1,7 +1,7 @@
 import type { AutoDiagnostics } from './auto-diagnostics.ts';
 import type { HostSample, HungFileSystem } from './host-sample.ts';
 import type { ControlPlaneSample, MemberNode } from './kubernetes-sample.ts';
-import type { StartFault, SupervisorSample } from './local-node.ts';
+import type { PodError, StartFault, SupervisorSample } from './local-node.ts';
 import type { LeaseClock, LockProblem, MaintenanceLock } from './lock-sample.ts';
 import type { MetricSet } from './metric-set.ts';
 import type { PeerPortSample, PeerTlsSample } from './peer-port-sample.ts';
@@ -304,6 +304,9 @@ export type LocalNode = {
   readonly isPending?: boolean | undefined;
   readonly faults?: readonly StartFault[] | undefined;
   readonly supervisor?: SupervisorSample | undefined;
+  readonly podError?: PodError | undefined;
+  /** The other members in its `--initial-cluster`, if its cluster was created without them and has one member. */
+  readonly ignoredPeers?: readonly string[] | undefined;
   /** The result of a connection with the API server's endpoints and credentials, if it was conclusive. */
   readonly apiServer?: ClientProbe | undefined;
   /** The TLS error of the credentials that discovery found on this host. */

@@ -43,6 +43,8 @@ export type Finding = {
   readonly evidence?: readonly string[] | undefined;
   /** It names the reason for failing requests, so it ranks like a cause. */
   readonly isDirectEvidence?: boolean | undefined;
+  /** Set if the finding is a repeated log line. `kind` is the id of its pattern. */
+  readonly logged?: { readonly kind: string; readonly isAboutClient: boolean } | undefined;
   readonly remedy: Step;
   readonly source: string;
 };

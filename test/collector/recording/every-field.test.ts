@@ -262,6 +262,8 @@ const sample: EveryField<ClusterSample> = {
     faults: [startFault],
     supervisor: { unit: 'kubelet', state: 'failing', isEtcd: true, lastError: 'swap is on' },
     apiServer: clientProbe,
+    podError: { text: 'failed to get sandbox image', at: 1, logFile: '/kubelet.log' },
+    ignoredPeers: ['cp-2'],
     ownClient: clientProbe,
   },
   diagnostics: {

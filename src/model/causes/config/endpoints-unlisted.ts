@@ -14,7 +14,6 @@ import type { MemberView } from '../../view/view.ts';
 import { type CauseContext, type CauseDefinition, detail, type PossibleCause } from '../cause-definition.ts';
 import { getFindings, pickLeaderOrVoter } from '../evidence.ts';
 import { adviseMemberAdd } from '../members/join-steps.ts';
-import { explainExit, withExitReason } from '../members/server-log-evidence.ts';
 
 /** No member responds at some configured endpoints. Either the list is wrong or the cluster has dropped members. */
 export const endpointsUnlisted: CauseDefinition = {
@@ -22,6 +21,7 @@ export const endpointsUnlisted: CauseDefinition = {
   title: 'endpoints not in the member list',
   diagnostic: 'health',
   isTitleRedundant: true,
+  lacksReason: true,
   inputs: 'the given endpoints, their errors, and the member list',
   find: (context) => {
     const { view, moment } = context;
@@ -37,13 +37,14 @@ export const endpointsUnlisted: CauseDefinition = {
       view.quorum.voters === 1 && voter?.role === 'leader' && possibleMembers.length > 1
         ? explainSoleVoter(context, voter, unlisted)
         : explainWrongList(context, voter, unlisted);
-    const cause: PossibleCause = { confidence: 'high', support, consequences: ['force-new-cluster'], ...explanation };
-    // After a forced new cluster, the other nodes can hold newer data, and that warning must stay.
-    return explanation.dont === undefined ? withExitReason(explainExit(context, []), cause) : cause;
+    return { confidence: 'high', support, consequences: ['force-new-cluster'], ...explanation };
   },
 };
 
-type Explanation = Pick<PossibleCause, 'headline' | 'brief' | 'effect' | 'evidence' | 'steps' | 'dont'>;
+type Explanation = Pick<
+  PossibleCause,
+  'headline' | 'brief' | 'effect' | 'evidence' | 'steps' | 'dont' | 'besideReason'
+>;
 
 function explainWrongList(
   { view, commands }: CauseContext,
@@ -53,6 +54,7 @@ function explainWrongList(
   const endpoints = view.members.flatMap((member) => (member.role === 'learner' ? [] : (getApiEndpoint(member) ?? [])));
   return {
     headline: `${describeUnlistedEndpoints(view, unlisted.length)}.`,
+    besideReason: () => ({ evidence: listErrors(unlisted).map(detail), steps: [] }),
     evidence: [
       ...listErrors(unlisted),
       'either the address is wrong, or its member was removed',

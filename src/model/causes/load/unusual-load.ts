@@ -2,7 +2,6 @@ import { formatBytes, formatInteger, formatPerSecond, formatRatio, formatSeconds
 import { capitalize } from '../../../util/strings.ts';
 import { formatClock } from '../../../util/time.ts';
 import { findRunawayRate, isRewritingSameKeys } from '../../checks/load/write-rate.ts';
-import { describeRepeats } from '../../checks/members/log-warning.ts';
 import { hasNoQuota } from '../../core/reading.ts';
 import {
   describeRateChange,
@@ -22,8 +21,7 @@ import type { MemberView } from '../../view/view.ts';
 import { describeWriter, findMainWriter, formatWriterShare } from '../../view/writes.ts';
 import { describeWriteTarget, type WriterView } from '../../view/writes-view.ts';
 import { type CauseContext, type CauseDefinition, detail, type PossibleCause } from '../cause-definition.ts';
-import { findMaxReading, getFindings, suggestClientCheck } from '../evidence.ts';
-import { findRejectedClient } from '../logged-reason.ts';
+import { findMaxReading, findRejectedClient, getFindings, suggestClientCheck } from '../evidence.ts';
 import { detectActivity, detectBurst } from './burst.ts';
 import { loadChecks } from './overload.ts';
 import { adviseObjectQuota, adviseRateLimit, adviseStopWriter, explainGatewayWriter } from './writer-advice.ts';
@@ -116,10 +114,9 @@ function explainStaleLeases(context: CauseContext, stale: Finding): PossibleCaus
     effect: 'etcd has quorum, but the control plane is not working.',
     support: [stale],
     // The API server also runs the compaction.
-    isLogged: rejected !== undefined,
     consequences: rejected ? ['compaction-stalled', 'log-warning'] : ['compaction-stalled'],
     evidence: [
-      rejected && `etcd ${describeRepeats(rejected)}`,
+      rejected && `etcd ${rejected.evidence?.[0]}`,
       stale.text,
       view.totals.watchers === 0 && 'etcd has no watchers',
     ],

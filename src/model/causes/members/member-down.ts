@@ -19,7 +19,6 @@ import { shortageSteps } from '../host/shortage-steps.ts';
 import { adviseReplacement } from './join-steps.ts';
 import { withFailedReboot } from './node-maintenance.ts';
 import { describeDisconnects, describeMemberExits, explainCrashLoop, listCrashSteps } from './restart.ts';
-import { withUnfinishedStart } from './server-log-evidence.ts';
 import { concludeUnreachable, isRunningElsewhere, type MemberConclusion } from './unreachable-member.ts';
 
 /** The process or host is gone (connection refused, reset or unroutable), or the process is crash-looping. */
@@ -36,15 +35,12 @@ export const memberDown: CauseDefinition = {
     ...listDiagnosableMembers(context)
       .filter(({ state }) => state.kind === 'down' || state.kind === 'stopping')
       .filter((member) => !isRunningElsewhere(concludeUnreachable(context, member)))
-      .map((member) => withFailedStart(context, member, explainDownMember(context, member))),
+      .map((member) => withFailedReboot(context, member, explainDownMember(context, member))),
     ...listDiagnosableMembers(context)
       .filter(({ state }) => state.kind === 'crash-looping')
       .map((member) => explainCrashLoop(context, member)),
   ],
 };
-
-const withFailedStart = (context: CauseContext, member: MemberView, cause: PossibleCause): PossibleCause =>
-  withUnfinishedStart(context, [member], withFailedReboot(context, member, cause));
 
 function explainDownMember(context: CauseContext, member: MemberView): PossibleCause {
   const { exits, isLoop } = findRecentExits(context.moment, member.id);
@@ -162,7 +158,7 @@ function explainHungMember(context: CauseContext, member: MemberView): PossibleC
   const isConnected = connectedPeers.length > 0 && disconnectedPeers.length === 0;
   const shortage = !isStopped && member.starvation?.isMeasured ? member.starvation.shortage : undefined;
   const startState = isJoining ? 'was just added and does not serve clients yet' : isLoading && 'is starting';
-  return withFailedStart(context, member, {
+  return withFailedReboot(context, member, {
     about: member,
     confidence: rateConfidence(conclusion, isRecent, isConnected),
     severity: isRecent ? 'info' : undefined,

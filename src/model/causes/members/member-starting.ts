@@ -23,7 +23,7 @@ import {
   slowMemberChecks,
 } from '../cause-definition.ts';
 import { getFindings, getPeerConnections } from '../evidence.ts';
-import { explainClosedPort } from '../local-process.ts';
+import { explainClosedPort } from '../local/process.ts';
 import { classifyConnectFailure } from './witnesses.ts';
 
 /** etcd opens its client port but serves nothing until it reaches its peers, so peer problems look like a hang. */

@@ -7,7 +7,7 @@ import { canBeDefragmenting, describeDefragDuration } from '../../view/defrag-es
 import type { MemberView } from '../../view/view.ts';
 import type { CauseContext } from '../cause-definition.ts';
 import { checkOnHost } from '../evidence.ts';
-import { explainClosedPort } from '../local-process.ts';
+import { explainClosedPort } from '../local/process.ts';
 import { listFirewallSteps } from '../network/firewall-steps.ts';
 import { adviseReplacement } from './join-steps.ts';
 import { collectWitnesses, type Witnesses } from './witnesses.ts';

@@ -13,12 +13,12 @@ import {
   detail,
   downtimeChecks,
   type PossibleCause,
+  type Remainder,
 } from '../cause-definition.ts';
 import { getFindings, getSoleMember } from '../evidence.ts';
 import { describeExhaustions } from '../host/exhaustion.ts';
-import { explainClosedPort } from '../local-process.ts';
+import { explainClosedPort } from '../local/process.ts';
 import { explainCrashLoop } from '../members/restart.ts';
-import { explainExit, withExitReason, withUnfinishedStart } from '../members/server-log-evidence.ts';
 import { concludeUnreachable, describeStoppedProcess } from '../members/unreachable-member.ts';
 import { type ConnectFailure, classifyConnectFailure } from '../members/witnesses.ts';
 
@@ -28,6 +28,7 @@ export const clusterUnreachable: CauseDefinition = {
   title: 'cluster unreachable',
   outranks: ['quorum-lost'],
   hasOutageEffect: true,
+  lacksReason: true,
   diagnostic: 'health',
   reportsDowntime: true,
   inputs: 'Status and /metrics of each member, and endpoint errors',
@@ -72,9 +73,12 @@ export const clusterUnreachable: CauseDefinition = {
           ? [...exhausted.steps, adviseRecovery(context), ...listSteps(context, failed, failure)]
           : [...exhausted.steps, ...listSteps(context, failed, failure), adviseRecovery(context)],
     };
-    const cause = withLocalProcess(context, failed, withLocalExit(context, failed, withSeries(context, general)));
-    const rescue = failure !== 'unresolved' && context.commands.rescueQuorum('if too few members can come back');
-    return { ...cause, steps: [...cause.steps, detail(rescue)] };
+    const cause = withLocalProcess(context, failed, withSeries(context, general));
+    const rescue = detail(
+      failure !== 'unresolved' && context.commands.rescueQuorum('if too few members can come back'),
+    );
+    const besideReason = () => describeOthers(context, failed, general.headline, rescue);
+    return { ...cause, steps: [...cause.steps, rescue], besideReason };
   },
 };
 
@@ -119,23 +123,23 @@ function findBlockedProcess(context: CauseContext, target: FailedTarget) {
   return { name, isStopped: id === 'stopped', state, proof: evidence[0], steps };
 }
 
-/** The local log explains one member. Any others still need the general advice. */
-function withLocalExit(context: CauseContext, failed: readonly FailedTarget[], cause: PossibleCause): PossibleCause {
-  const { members, clusterId, quorum } = context.view;
-  const report = explainExit(context, members);
-  const explained = withExitReason(report, cause);
-  if (report?.failure === undefined) return withUnfinishedStart(context, members, explained);
-  const isOnlyMember = (clusterId !== undefined && quorum.voters === 1) || isOnlyMemberDown(context.moment);
+/** This host explains one member. Any others still need the general advice. */
+function describeOthers(
+  { view, moment }: CauseContext,
+  failed: readonly FailedTarget[],
+  headline: string,
+  rescue: Remainder['steps'][number],
+): Remainder {
+  const isOnlyMember = (view.clusterId !== undefined && view.quorum.voters === 1) || isOnlyMemberDown(moment);
   const others =
     failed.length > 1
       ? 'Run etcdoc on the hosts of the other members to see why they are unreachable'
       : 'If the cluster has other members, pass one with --endpoints to check quorum';
   return {
-    ...explained,
-    effect: isOnlyMember ? clusterDownEffect : cause.headline,
+    effect: isOnlyMember ? clusterDownEffect : headline,
     dont: 'delete or restore anything before you have a copy of the data directory',
-    evidence: [report.evidence, report.failure.backoff, summarizeErrors(failed)],
-    steps: [...explained.steps, !isOnlyMember && others],
+    evidence: [summarizeErrors(failed)],
+    steps: [!isOnlyMember && others, rescue],
   };
 }
 

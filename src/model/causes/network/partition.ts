@@ -21,7 +21,6 @@ import {
   slowMemberChecks,
 } from '../cause-definition.ts';
 import { formatWithSubject, getFindings, getPeerConnections } from '../evidence.ts';
-import { findLoggedReason } from '../logged-reason.ts';
 import { concludeUnreachable, isRunningElsewhere } from '../members/unreachable-member.ts';
 import { listLinkSteps, suggestPeerProbe } from './firewall-steps.ts';
 import { explainBlockedPeerUrl } from './peer-url.ts';
@@ -60,9 +59,9 @@ function findPartitions(context: CauseContext): PossibleCause | readonly Possibl
   return isolated.length > 0 ? isolated : (explainRejectedLinks(context) ?? explainSplitFollowers(context));
 }
 
-/** A lost link needs no time to prove itself if the local log says why it fails. */
+/** A lost link needs no time to prove itself if this host knows why it fails. */
 function explainRejectedLinks(context: CauseContext): PossibleCause | undefined {
-  const support = findLoggedReason(context)?.findings.filter(({ check }) => check === 'peer-disconnected') ?? [];
+  const support = getFindings(context, ['peer-disconnected']).filter((finding) => context.explained?.includes(finding));
   if (support.length === 0) return undefined;
   const evidence = support.map(formatWithSubject);
   return {

@@ -18,7 +18,6 @@ import {
 } from '../cause-definition.ts';
 import { getFindings, getSoleMember } from '../evidence.ts';
 import { describeExhaustions } from '../host/exhaustion.ts';
-import { explainExit } from '../members/server-log-evidence.ts';
 import { concludeUnreachable, isHostUp, type MemberConclusion } from '../members/unreachable-member.ts';
 
 export const quorumLost: CauseDefinition = {
@@ -35,7 +34,12 @@ export const quorumLost: CauseDefinition = {
     const loss = support.length === 0 ? undefined : assessLoss(context);
     if (loss === undefined) return [];
     const cause = { ...describeLoss(context, loss), support };
-    return loss.isolated === undefined ? cause : withIsolatedHost(loss.isolated, cause);
+    if (loss.isolated !== undefined) return withIsolatedHost(loss.isolated, cause);
+    const { headline: lead, evidence } = cause;
+    return {
+      ...cause,
+      besideReason: (member) => ({ lead, evidence, steps: describeLoss(context, loss, member).steps }),
+    };
   },
 };
 
@@ -85,7 +89,8 @@ const aliveConclusions: readonly MemberConclusion['id'][] = [
   'maybe-defragmenting',
 ];
 
-function describeLoss(context: CauseContext, loss: QuorumLoss): Omit<PossibleCause, 'support'> {
+/** `explained` has steps of its own, because a start alone would not bring it back. */
+function describeLoss(context: CauseContext, loss: QuorumLoss, explained?: MemberView): Omit<PossibleCause, 'support'> {
   const { down, failed, alive, missing, isolated } = loss;
   const { needed } = context.view.quorum;
   const voters = context.view.members.filter(isVoter).length;
@@ -97,18 +102,15 @@ function describeLoss(context: CauseContext, loss: QuorumLoss): Omit<PossibleCau
     alive.length === 0 &&
     down.every((member) => getCurrentState(member).kind === 'down' && !isLostByPeers(member.sample));
   const isRefused = alive.length === 0 && failed.every(({ sample }) => sample.statusError?.code === 'port-closed');
-  const exit = explainExit(context, failed);
-  const failure = exit?.failure;
-  const startable = failed.filter((member) => failure === undefined || member !== exit?.member);
+  const startable = failed.filter((member) => member !== explained);
   const summary =
     rebooting.length > 0
       ? `${joinLabels(failed)} stopped responding while ${joinLabels(rebooting)} ${plural(rebooting, 'reboots', 'reboot')}`
       : `${down.length} of ${voters} voters ${plural(down, 'is', 'are')} ${areDown ? 'down' : 'unreachable'}`;
   return {
     confidence: areDown ? 'high' : 'medium',
-    isLogged: failure !== undefined,
     severity: 'critical',
-    headline: `Quorum is lost: ${summary}.${failure ? ` ${failure.brief}: ${failure.reason}.` : ''}`,
+    headline: `Quorum is lost: ${summary}.`,
     brief: rebooting.length > 0 ? summary : 'Quorum is lost',
     dont: 'delete a data directory or remove a member',
     consequences: [
@@ -119,7 +121,6 @@ function describeLoss(context: CauseContext, loss: QuorumLoss): Omit<PossibleCau
       ...down.flatMap(({ id }) => getFindings(context, ['member-down'], id)),
     ],
     evidence: [
-      failure && `${exit.member?.label}: ${exit.evidence}`,
       ...exhaustions.reasons,
       ...alive.map(({ member, state }) => `${member.label} ${state}`),
       ...(isRefused
@@ -129,7 +130,7 @@ function describeLoss(context: CauseContext, loss: QuorumLoss): Omit<PossibleCau
       ...(isRefused ? errors.map(detail) : []),
     ],
     steps: [
-      ...(failure?.steps ?? exhaustions.steps),
+      ...(explained ? [] : exhaustions.steps),
       ...alive.flatMap(({ steps }) => steps.filter(isPresent).slice(0, 2)),
       adviseStart(context, startable, missing, isRefused),
       ...listFallbackSteps(context, loss, rebooting),

@@ -1,13 +1,11 @@
 import { formatDuration } from '../../../util/format.ts';
-import { describeRepeats, type RepeatedWarning } from '../../checks/members/log-warning.ts';
 import { isPresent, type Optional } from '../../core/step.ts';
 import { getWritesState } from '../../history/write-availability.ts';
 import { isOnThisHost } from '../../sample/access.ts';
 import type { CertificateSample } from '../../sample/sample.ts';
 import type { Finding } from '../../view/finding.ts';
 import type { CauseContext, PossibleCause } from '../cause-definition.ts';
-import { formatWithSubject, getFindings } from '../evidence.ts';
-import { findRejectedClient } from '../logged-reason.ts';
+import { findRejectedClient, formatWithSubject, getFindings } from '../evidence.ts';
 
 export const apiServerRejectedHeadline = "The API server's client certificate has expired: etcd rejects it.";
 
@@ -51,7 +49,6 @@ export function explainApiServerExpiry(
     headline: apiServerRejectedHeadline,
     brief: "The API server's client certificate has expired",
     affectsClients: true,
-    isLogged: findExpiredClient(context) !== undefined,
     effect: 'An API server with this certificate can neither read nor write.',
     consequences: ['leases-stale', ...(findExpiredClient(context) ? (['log-warning'] as const) : [])],
     steps: [...base.steps, 'If the API server does not reconnect, restart it'],
@@ -62,13 +59,13 @@ export function explainApiServerExpiry(
 function listRejectionEvidence(context: CauseContext, notAfter: number): readonly string[] {
   const stale = getFindings(context, ['leases-stale'], 'cluster').map(({ text }) => text);
   const logged = findExpiredClient(context);
-  const evidence = logged ? `etcd ${describeRepeats(logged)}` : describeLaterStart(context, notAfter);
+  const evidence = logged ? `etcd ${logged.evidence?.[0]}` : describeLaterStart(context, notAfter);
   return [evidence, ...stale].filter(isPresent);
 }
 
-function findExpiredClient(context: CauseContext): RepeatedWarning | undefined {
+function findExpiredClient(context: CauseContext): Finding | undefined {
   const warning = findRejectedClient(context);
-  return warning?.finding.kind === 'certificate-expired' ? warning : undefined;
+  return warning?.logged?.kind === 'certificate-expired' ? warning : undefined;
 }
 
 function describeLaterStart({ view }: CauseContext, notAfter: number): Optional<string> {

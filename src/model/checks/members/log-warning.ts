@@ -23,11 +23,12 @@ export const logWarningCheck: Check = {
   evaluateMember: (member, { moment }, facts) => {
     const warning = findRepeatedWarning(moment, facts, member);
     if (warning === undefined) return undefined;
-    const { severity, summary, client, isTransient } = warning.finding;
+    const { kind, severity, summary, client, isTransient } = warning.finding;
     const isOutage = isApiServer(client, facts) && facts.totals.putsPerSecond === 0;
     return {
       severity: isOutage ? 'critical' : severity,
       isDirectEvidence: !isTransient,
+      logged: { kind, isAboutClient: client !== undefined },
       value: warning.count,
       unit: 'count',
       text: `${summary} (repeated in its log)`,
@@ -45,13 +46,13 @@ export const logWarningCheck: Check = {
   isInconclusive: isSubjectDown,
 };
 
-export type RepeatedWarning = LoggedWarning & { readonly finding: WarningFinding };
+type RepeatedWarning = LoggedWarning & { readonly finding: WarningFinding };
 
 /** One event, such as an election or a port scan, is logged less often and for less time than this. */
 const sustained = { count: 10, seconds: 20, periods: 3, criticalSeconds: 10 };
 
 /** Returns the most important warning that a serving member has kept repeating since it started. */
-export function findRepeatedWarning(moment: Moment, facts: Facts, member: MemberView): RepeatedWarning | undefined {
+function findRepeatedWarning(moment: Moment, facts: Facts, member: MemberView): RepeatedWarning | undefined {
   const warnings = moment.sample.diagnostics?.warnings;
   if (!warnings?.length || member.access === 'down') return undefined;
   return warnings.find((warning): warning is RepeatedWarning => {
@@ -74,7 +75,7 @@ export function describeUnreadLog({ sample }: Moment): string | undefined {
   return error && `the log of the local etcd could not be read: ${error}`;
 }
 
-export const describeRepeats = ({ count, text, finding: { firstAt, lastAt } }: RepeatedWarning): string =>
+const describeRepeats = ({ count, text, finding: { firstAt, lastAt } }: RepeatedWarning): string =>
   `logged at least ${formatTimes(count)} in ${formatDuration((lastAt - firstAt) / 1000)}: ${text}`;
 
 const isApiServer = (address: string | undefined, { controlPlane }: Facts): boolean =>

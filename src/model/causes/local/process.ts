@@ -1,17 +1,17 @@
-import { isLoopback, parseUrlHost, parseUrlPort, stripUrlScheme } from '../../util/address.ts';
-import { formatDuration, joinNames } from '../../util/format.ts';
-import { joinFirstFew } from '../../util/strings.ts';
-import { findCheck } from '../checks/custom-thresholds.ts';
-import type { CommandTarget } from '../commands/endpoint.ts';
-import { listPolledTargets, type PolledTarget } from '../commands/polled-targets.ts';
-import { isPresent } from '../core/step.ts';
-import { timings } from '../core/timings.ts';
-import { isOnThisHost } from '../sample/access.ts';
-import type { LocalProcess } from '../sample/auto-diagnostics.ts';
-import type { SampleError } from '../sample/sample.ts';
-import type { Finding } from '../view/finding.ts';
-import { type CauseContext, connectionChecks } from './cause-definition.ts';
-import { classifyConnectFailure } from './members/witnesses.ts';
+import { isLoopback, parseUrlHost, parseUrlPort, stripUrlScheme } from '../../../util/address.ts';
+import { formatDuration, joinNames } from '../../../util/format.ts';
+import { joinFirstFew } from '../../../util/strings.ts';
+import { findCheck } from '../../checks/custom-thresholds.ts';
+import type { CommandTarget } from '../../commands/endpoint.ts';
+import { listPolledTargets, type PolledTarget } from '../../commands/polled-targets.ts';
+import { isPresent } from '../../core/step.ts';
+import { timings } from '../../core/timings.ts';
+import { isOnThisHost } from '../../sample/access.ts';
+import type { LocalProcess } from '../../sample/auto-diagnostics.ts';
+import type { SampleError } from '../../sample/sample.ts';
+import type { Finding } from '../../view/finding.ts';
+import { type CauseContext, connectionChecks } from '../cause-definition.ts';
+import { classifyConnectFailure } from '../members/witnesses.ts';
 
 /** The process of a member or endpoint on etcdoc's host. It is known only while a connection fails. */
 const findLocalProcess = ({ moment }: CauseContext, id: string): LocalProcess | undefined =>
@@ -63,7 +63,7 @@ export function explainClosedPort(
 }
 
 /** The facts about the local etcd that bear on these findings, the most telling first. */
-export function listLocalFacts(context: CauseContext, findings: readonly Finding[]): readonly string[] {
+export function listProcessFacts(context: CauseContext, findings: readonly Finding[]): readonly string[] {
   const { moment, view } = context;
   const isAffected = (id: string) => findings.some(({ subject }) => subject === id || subject === 'cluster');
   if (!findings.some(({ check }) => connectionChecks.includes(check)))
