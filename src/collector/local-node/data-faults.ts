@@ -23,9 +23,9 @@ import {
 
 /** Would etcd find its data, and be able to write to it? */
 export function findDataFaults(context: StartContext): readonly StartFault[] {
-  const { launch, process } = context;
+  const { launch } = context;
   const { 'data-dir': dataDir = '', 'wal-dir': walDir } = launch.server.settings;
-  if (process !== undefined && !areSettingsProven(context) && lacksVolume(context))
+  if (!areSettingsProven(context) && lacksVolume(context))
     return [
       { effect: 'data', answer: 'no', text: '--data-dir is not on a volume', remedy: `Correct it in ${launch.path}` },
     ];

@@ -1,4 +1,4 @@
-import { type DistributionId, getDistributionProfile } from '../../model/commands/distributions.ts';
+import { type DistributionId, getDistributionProfile, getRancherRoot } from '../../model/commands/distributions.ts';
 import { isPresent } from '../../model/core/step.ts';
 import { getStartTime } from '../../model/history/process-start.ts';
 import { hasResponded, isStatusDenied, isUnstarted, seesLeader } from '../../model/sample/access.ts';
@@ -30,6 +30,8 @@ import { findWalOwner } from '../wal/wal-files.ts';
 import { findLaunchChanges } from './changed-files.ts';
 import { findTruncatedWal } from './data-faults.ts';
 import { trackFileChanges } from './file-changes.ts';
+import { listIgnoredPeers } from './ignored-peers.ts';
+import { readPodError } from './kubelet-errors.ts';
 import { readSupervisorConfig } from './pending-settings.ts';
 import { probeApiServerClient } from './probe-client.ts';
 import { canJudgePath, type RunningEtcd, type StartContext } from './start-context.ts';
@@ -86,7 +88,8 @@ export function createNodeInspector(connection: LocalConnection, signal: AbortSi
       ? [await findTruncatedWal(context).catch(() => undefined), await findFormerMember(context, sample)]
       : [];
     const inspection = { ...files, isComplete, isWorking: process?.isWorking === true };
-    return { apiServer, faults: [...faults, ...inWal.filter(isPresent)], inspection };
+    const ignoredPeers = next && listIgnoredPeers(next.launch.server.settings, sample);
+    return { apiServer, ignoredPeers, faults: [...faults, ...inWal.filter(isPresent)], inspection };
   }
 
   // The database changes with every write, so it would always invalidate the cache.
@@ -107,9 +110,11 @@ export function createNodeInspector(connection: LocalConnection, signal: AbortSi
     const unit = setup.unit && (await showUnit(place, setup.unit));
     const unitKey = `${unit?.shown.MainPID} ${unit?.shown.NeedDaemonReload}`;
     if (cache?.unitKey !== unitKey) cache = undefined;
-    const [start, supervision] = await Promise.all([
+    const isRunning = member !== undefined && hasResponded(member);
+    const [start, supervision, podError] = await Promise.all([
       cache?.start ?? inspectStart(place, query, setup, unit),
-      unit && inspectSupervisor(place, unit, member !== undefined && hasResponded(member), signal),
+      unit && inspectSupervisor(place, unit, isRunning, signal),
+      isRunning || !setup.kubeletLog ? undefined : readPodError(host, setup.kubeletLog).catch(() => undefined),
     ]);
     if (canCache && hasPassed(start, setup))
       cache ??= {
@@ -126,6 +131,8 @@ export function createNodeInspector(connection: LocalConnection, signal: AbortSi
       apiServer: start.apiServer,
       faults: faults.map((fault) => ({ ...fault, text: shorten(fault.text), remedy: shorten(fault.remedy) })),
       supervisor: supervision?.supervisor,
+      podError: podError ?? supervision?.podError,
+      ignoredPeers: start.ignoredPeers,
       inspection: { ...start.inspection, unit: bootUnit },
     };
   };
@@ -134,7 +141,7 @@ export function createNodeInspector(connection: LocalConnection, signal: AbortSi
 /** The inspection is stored with the member's host, which a daemon relays. */
 export type InspectedNode = LocalNode & { readonly inspection?: StartInspection | undefined };
 
-type Start = Pick<LocalNode, 'apiServer'> & {
+type Start = Pick<LocalNode, 'apiServer' | 'ignoredPeers'> & {
   readonly faults: readonly StartFault[];
   readonly inspection: StartInspection;
 };
@@ -191,6 +198,9 @@ function readSetup(place: Place, connection: LocalConnection, query: NodeQuery) 
     addresses: addresses.length > 0 ? addresses : undefined,
     version: launch && findNextVersion(host, launch, query),
     unit: findStartingUnit(launch, distribution) ?? findOwnUnit(host, query.pid),
+    kubeletLog:
+      distribution === 'rke2' &&
+      `${getRancherRoot('rke2', launch?.server.settings['data-dir'])}/agent/logs/kubelet.log`,
     unreadable: launch?.isComplete || visibility.kind !== 'host' ? [] : listUnreadableLaunches(host, query),
   };
 }

@@ -1,3 +1,4 @@
+import { basename } from 'node:path';
 import { findRejectedValues, type RejectedValue } from '../../model/checks/config/rejected-values.ts';
 import {
   findInvalidValues,
@@ -5,7 +6,6 @@ import {
   findWrongTexts,
   findWrongTypes,
 } from '../../model/checks/config/setting-faults.ts';
-import { getStoppedManifest } from '../../model/commands/distribution-profile.ts';
 import { getDistributionProfile } from '../../model/commands/distributions.ts';
 import { isPresent } from '../../model/core/step.ts';
 import type { StartFault } from '../../model/sample/local-node.ts';
@@ -14,6 +14,7 @@ import { joinNames } from '../../util/format.ts';
 import { isRecord } from '../../util/json.ts';
 import { existsOnHost } from '../discovery/host-files.ts';
 import { listSettingUses } from '../discovery/next-start.ts';
+import { listOtherManifests } from '../discovery/settings-drift.ts';
 import { readUnit } from '../discovery/systemd/read-unit.ts';
 import { readHostYaml } from '../discovery/yaml-values.ts';
 import { findAddressFaults } from './address-faults.ts';
@@ -60,19 +61,25 @@ function findHostFaults(context: StartContext): readonly StartFault[] {
   ];
 }
 
-/** Once etcd is down, systemd's own message names these files. */
 function findUnitFaults(context: StartContext): readonly StartFault[] {
   const { host, launch, process } = context;
-  if (process === undefined) return [];
   const { manifest, startingUnit } = getDistributionProfile(launch.id);
-  if (manifest !== undefined && launch.path === getStoppedManifest(manifest))
+  if (launch.id === 'kubeadm' && launch.path !== manifest)
     return [{ effect: 'exit', answer: 'no', text: `${manifest} does not exist`, remedy: `Move ${launch.path} back` }];
+  // While etcd runs, the gate has a condition of its own for these.
+  const [stray] = process ? [] : listOtherManifests(host, launch);
+  if (stray !== undefined) {
+    const text = `the kubelet can start etcd from ${stray} instead of ${basename(launch.path)}`;
+    return [{ effect: 'exit', answer: 'unknown', text, remedy: `Move ${stray} out of that directory` }];
+  }
   const unit = launch.unit ?? (startingUnit === undefined ? undefined : readUnit(host, `${startingUnit}.service`));
   return [unit?.missingFile, launch.unit ? launch.program : unit?.programs.at(-1)].flatMap((path) => {
     if (path === undefined || !canJudgePath(context, path) || ((host.stat(path)?.mode ?? 0) & 0o111) !== 0) return [];
-    if (!hasChangedSince(host, path, process.startedAt)) return [];
+    if (!hasChangedSince(host, path, process?.startedAt ?? 0)) return [];
     const text = `${path} ${existsOnHost(host, path) ? 'is not executable' : 'does not exist'}`;
-    return { effect: 'exit', answer: 'no', text, remedy: `Restore that file, or correct ${unit?.path}` };
+    // A supervisor that is still running does not need its files to start etcd.
+    const effect = process || launch.unit ? 'exit' : 'supervisor';
+    return { effect, answer: 'no', text, remedy: `Restore that file, or correct ${unit?.path}` };
   });
 }
 
@@ -156,7 +163,7 @@ export const toUnreadableFault = (text: string): StartFault => ({
 function findUserFaults(context: StartContext): readonly StartFault[] {
   const { host, launch, process } = context;
   const user = launch.program && launch.unit?.user;
-  if (!user || process?.pid === undefined) return [];
+  if (!user || (process && process.pid === undefined)) return [];
   const accounts = host.text('/etc/passwd');
   const entry = accounts?.split('\n').find((line) => line.startsWith(`${user}:`));
   const uid = Number(entry?.split(':')[2] ?? user);
@@ -164,7 +171,8 @@ function findUserFaults(context: StartContext): readonly StartFault[] {
   // A directory service can have users that /etc/passwd lacks.
   const sources = /^passwd:([^#\n]*)/m.exec(host.text('/etc/nsswitch.conf') ?? '')?.[1] ?? 'files';
   const isLocal = accounts !== undefined && /^(?:\s*(?:files|systemd))+\s*$/.test(sources);
-  if (!isLocal || (areSettingsProven(context) && !hasChangedSince(host, '/etc/passwd', process.startedAt))) return [];
+  if (!isLocal || (areSettingsProven(context) && !hasChangedSince(host, '/etc/passwd', process?.startedAt ?? 0)))
+    return [];
   const text = `the user ${user} of ${launch.unit?.name} does not exist`;
   return [{ effect: 'exit', answer: 'no', text, remedy: `Create that user, or correct User= in ${launch.unit?.name}` }];
 }

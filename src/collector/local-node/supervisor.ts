@@ -1,9 +1,15 @@
 import { isPresent } from '../../model/core/step.ts';
-import { describeSupervisor, type StartFault, type SupervisorSample } from '../../model/sample/local-node.ts';
+import {
+  describeSupervisor,
+  type PodError,
+  type StartFault,
+  type SupervisorSample,
+} from '../../model/sample/local-node.ts';
 import { quoteLogText } from '../../text/redact-log.ts';
 import { quoteShellArg } from '../../util/strings.ts';
 import { readProgramOutput } from '../host/program-output.ts';
 import { hasJournal, readJournalPart } from '../host/read-journal.ts';
+import { findPodError } from './kubelet-errors.ts';
 import type { StartContext } from './start-context.ts';
 
 type Unit = Pick<SupervisorSample, 'unit' | 'isEtcd'>;
@@ -15,6 +21,7 @@ export type ShownUnit = Unit & { readonly shown: UnitProperties };
 
 type SupervisorReport = {
   readonly supervisor?: SupervisorSample;
+  readonly podError?: PodError | undefined;
   readonly faults: readonly StartFault[];
 };
 
@@ -48,7 +55,9 @@ export async function inspectSupervisor(
   const since = until - (isEtcdRunning && shown.ActiveState === 'active' ? 4 * loopMs : journalPart.ms);
   const deadline = AbortSignal.any([signal, AbortSignal.timeout(journalPart.timeoutMs)]);
   const part = await readJournalPart(unit.unit, host.root, { ...journalPart, since, until }, deadline).catch(() => {});
-  const report = assessSupervisor(unit, shown, part?.lines ?? []);
+  const lines = part?.lines ?? [];
+  const podError = isEtcdRunning ? undefined : findPodError(lines, parseJournalTime(lines.at(-1)));
+  const report = { ...assessSupervisor(unit, shown, lines), podError };
   if (part !== undefined || !deadline.aborted) return report;
   const text = `the journal of ${unit.unit} was not read in time`;
   return { ...report, faults: [...report.faults, { effect: 'supervisor', answer: 'note', text, remedy: '' }] };
@@ -62,6 +71,9 @@ const apiServerError = /:6443\b/;
 
 /** systemd restarts these units after 5 or 10 s, so a run that has lasted this long has got past the error. */
 const loopMs = 30_000;
+const lastWordMs = 10_000;
+
+const parseJournalTime = (line = ''): number => Number.parseFloat(line) * 1000;
 
 /** `lines` is the end of the unit's journal, oldest first. */
 export function assessSupervisor(unit: Unit, shown: UnitProperties, lines: readonly string[]): SupervisorReport {
@@ -69,7 +81,10 @@ export function assessSupervisor(unit: Unit, shown: UnitProperties, lines: reado
   const [fatal = [], reported = []] = [fatalLine, exitLine].map((mark) => sinceReady.filter((line) => mark.test(line)));
   const state = decideState(unit, shown, fatal.length >= reported.length ? fatal : reported);
   const error = sinceReady.findLast((line) => errorLine.test(line) && !apiServerError.test(line));
-  const line = state === 'failing' || state === 'stopped' ? (fatal.at(-1) ?? reported.at(-1)) : error;
+  // systemd's status line only says that the program failed. Before a clean stop, an error is not the reason.
+  const status = reported.at(-1);
+  const isLastWord = error && status && Math.abs(parseJournalTime(status) - parseJournalTime(error)) < lastWordMs;
+  const line = state === 'failing' || state === 'stopped' ? (fatal.at(-1) ?? (isLastWord ? error : status)) : error;
   const supervisor = { ...unit, state, lastError: line && quoteLogText(extractMessage(line)) };
   const faults = [findFailure(supervisor), findBootFault(supervisor, shown)].filter(isPresent);
   return state === 'unknown' && line === undefined ? { faults } : { supervisor, faults };
@@ -78,7 +93,7 @@ export function assessSupervisor(unit: Unit, shown: UnitProperties, lines: reado
 function decideState({ unit }: Unit, shown: UnitProperties, exits: readonly string[]): SupervisorSample['state'] {
   const { ActiveState: active, SubState, Result, NRestarts } = shown;
   const isRepeated = exits.length > 1;
-  const isLooping = isRepeated && Date.now() - Number.parseFloat(exits.at(-1) ?? '') * 1000 < loopMs;
+  const isLooping = isRepeated && Date.now() - parseJournalTime(exits.at(-1)) < loopMs;
   // RKE2 and K3s report to systemd and in their log once a start has succeeded. The kubelet is active at once.
   const reportsReadiness = /^(?:rke2|k3s)/.test(unit);
   if (active === 'active') return isLooping && !reportsReadiness && NRestarts !== '0' ? 'failing' : 'running';
@@ -92,7 +107,8 @@ function decideState({ unit }: Unit, shown: UnitProperties, exits: readonly stri
 /** Drops the prefixes of the journal and of klog, and the other fields of a structured line. */
 function extractMessage(line: string): string {
   const text = line.replace(/^[\d.]+ \S+ \S+: (?:[EF]\d{4} [^\]]*\] )?/, '');
-  const fields = [...text.matchAll(/\b(?:msg|err|error)="((?:[^"\\]|\\.)*)"/g)].map(([, value]) => value);
+  const matches = text.matchAll(/\b(?:msg|err|error)="((?:[^"\\]|\\.)*)"|\b(?:err|error)=([^\s"]+)/g);
+  const fields = [...matches].map(([, quoted, bare]) => quoted ?? bare);
   return fields.length === 0 ? text : fields.join(': ').replace(/\\+"/g, '"');
 }
 

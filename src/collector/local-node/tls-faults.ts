@@ -4,7 +4,8 @@ import type { StartFault } from '../../model/sample/local-node.ts';
 import { isTrueSetting } from '../../model/sample/next-start.ts';
 import { deferredFs } from '../../system/guarded-fs/deferred-fs.ts';
 import { tryOr } from '../../system/try-or.ts';
-import { stripBrackets } from '../../util/address.ts';
+import { isLoopback, stripBrackets } from '../../util/address.ts';
+import { joinFirstFew } from '../../util/strings.ts';
 import type { EtcdSettings } from '../discovery/evaluate-settings.ts';
 import { splitUrls } from '../discovery/urls.ts';
 import { listKeyUsages } from '../transport/tls-errors.ts';
@@ -53,9 +54,35 @@ function inspectSide(context: StartContext, side: Side): StartFault | undefined 
     return { ...toUnsetFault(effect, flags.ca, `--${side}client-cert-auth`), answer: 'unknown' };
   const text = describeCertificates(ca) ?? (side ? describePeerTrust : describeClientTrust)(context, cert, ca);
   // Either of two files can be the wrong one, and one of them can be the API server's.
-  if (text === undefined) return undefined;
+  if (text === undefined) return checkNames(context, side, cert);
   return { effect, answer: 'no', text, remedy: 'Undo the last change to the certificates or their paths' };
 }
+
+/** The member list and the API server show which URLs are in use. Without them, the node's own settings do. */
+function checkNames(context: StartContext, side: Side, cert: OptionalPem): StartFault | undefined {
+  const { launch, member } = context;
+  const used = side ? splitUrls(member?.peerUrls.join()) : listApiServerUrls(context);
+  const advertised = splitUrls(launch.server.settings[side ? 'initial-advertise-peer-urls' : 'advertise-client-urls']);
+  const leaf = cert?.certificates[0];
+  // Peers ignore the advertised URL of a member that they list.
+  for (const urls of side && used.length > 0 ? [used] : [used, advertised]) {
+    const names = urls.flatMap(({ hostname, protocol }) => (protocol === 'https:' ? stripBrackets(hostname) : []));
+    const [name] = names.filter((host) => host !== '0.0.0.0' && host !== '::');
+    if (!leaf || !name || names.some((host) => (isIP(host) ? leaf.checkIP(host) : leaf.checkHost(host)))) continue;
+    const own = leaf.subjectAltName?.split(', ').map((entry) => entry.replace(/^[^:]*:/, ''));
+    const others = own?.filter((host) => !isLoopback(host) && host !== '0:0:0:0:0:0:0:1') ?? [];
+    return {
+      effect: side ? 'peers' : 'clients',
+      answer: side || urls === used ? 'no' : 'unknown',
+      text: `${cert?.label} is not valid for ${name}${others.length > 0 ? `, only for ${joinFirstFew(others, 2)}` : ''}`,
+      remedy: `Restore the certificate and key of this host, or issue one for ${name}. etcd loads it without a restart`,
+    };
+  }
+  return undefined;
+}
+
+const listApiServerUrls = (context: StartContext): readonly URL[] =>
+  splitUrls(context.apiServer?.endpoints.join()).filter((url) => findListenUrl(context, 'client', url));
 
 /** Other checks alert on these, and cover the peer port. */
 export function findExpiredCertificates(context: StartContext): readonly StartFault[] {
@@ -121,27 +148,25 @@ function describePair(cert: OptionalPem, key: OptionalPem): string | undefined {
 }
 
 /** The other members have certificates from the same CA, unless a rotation is under way. */
-function describePeerTrust({ launch, member }: StartContext, cert: OptionalPem, ca: OptionalPem): string | undefined {
+function describePeerTrust({ launch }: StartContext, cert: OptionalPem, ca: OptionalPem): string | undefined {
   const isAlsoClient = ca !== undefined && !launch.server.settings['peer-client-cert-file'];
   return (
     describeIssuer(cert, ca) ??
     describeUsage(cert, 'serverAuth') ??
-    (isAlsoClient ? describeUsage(cert, 'clientAuth') : undefined) ??
-    describeNames(cert, splitUrls(member?.peerUrls.join()))
+    (isAlsoClient ? describeUsage(cert, 'clientAuth') : undefined)
   );
 }
 
 /** Servers and clients can have separate CAs, so only the API server's files show what must verify what. */
 function describeClientTrust(context: StartContext, cert: OptionalPem, ca: OptionalPem): string | undefined {
   const { apiServer } = context;
-  const urls = splitUrls(apiServer?.endpoints.join()).filter((url) => findListenUrl(context, 'client', url));
+  const urls = listApiServerUrls(context);
   const open = (path: string | undefined, role: string) =>
     urls.length === 0 ? undefined : openPem(context, path, `the API server's ${role}`);
   return (
     describeUsage(cert, 'serverAuth') ??
     describeIssuer(cert, open(apiServer?.ca, 'CA')) ??
-    describeIssuer(open(apiServer?.cert, 'certificate'), ca) ??
-    describeNames(cert, urls)
+    describeIssuer(open(apiServer?.cert, 'certificate'), ca)
   );
 }
 
@@ -163,12 +188,4 @@ function describeIssuer(cert: OptionalPem, ca: OptionalPem): string | undefined 
 function describeUsage(cert: OptionalPem, usage: 'serverAuth' | 'clientAuth'): string | undefined {
   const leaf = cert?.certificates[0];
   return leaf && !listKeyUsages(leaf).includes(usage) ? `${cert?.label} lacks the key usage ${usage}` : undefined;
-}
-
-function describeNames(cert: OptionalPem, urls: readonly URL[]): string | undefined {
-  const leaf = cert?.certificates[0];
-  const names = urls.map(({ hostname }) => stripBrackets(hostname));
-  if (leaf === undefined || names.length === 0) return undefined;
-  const fits = names.some((name) => (isIP(name) ? leaf.checkIP(name) : leaf.checkHost(name)));
-  return fits ? undefined : `${cert?.label} is not valid for ${names[0]}`;
 }

@@ -1,4 +1,4 @@
-import { writeFileSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
 import { expect, test, vi } from 'vitest';
 import { type HostFiles, openHost } from '../../../src/collector/discovery/host-files.ts';
 import { readNextStart } from '../../../src/collector/discovery/next-start.ts';
@@ -101,6 +101,8 @@ test.each<[RegExp, Change]>([
   [/^tls: \/pki\/none .* does not exist/, { flags: { 'trusted-ca-file': '/pki/none' } }],
   [/^peers: .*ca.crt .* does not verify .*peer.crt/, { files: toFiles('peer', foreign) }],
   [/^peers: .* is not valid for 10.0.0.1/, { files: toFiles('peer', other) }],
+  [/^peers: .* is not valid for 10.0.0.1/, { files: toFiles('peer', other), context: { member: undefined } }],
+  [/^clients: .* is not valid for 10.0.0.1/, { files: toFiles('server', other) }],
   [/^clients: .* does not verify .*client.crt/, { files: toFiles('client', foreign) }],
   [/^clients: .* lacks the key usage serverAuth/, { files: toFiles('server', client) }],
   [/^clients: .* lacks https:..127.0.0.1:2379/, { flags: { 'listen-client-urls': 'http://0.0.0.0:2379' } }],
@@ -119,6 +121,20 @@ test.each<[RegExp, Change]>([
   ],
 ])('finds %s', (expected, change) => {
   expect(findFaults(change)).toEqual([expect.stringMatching(expected)]);
+});
+
+test.each([
+  ['etcd.yaml', /^exit: .*manifests.etcd.yaml does not exist/],
+  ['manifests.old/etcd.yaml', /^exit: .*manifests.etcd.yaml does not exist/],
+  ['manifests/etcd.yaml.bak', /^exit: the kubelet can start etcd from .*etcd.yaml.bak instead of etcd.yaml/],
+])('explains an etcd that is down by its manifest at %s', (path, expected) => {
+  const host = makeHost({});
+  const pod = JSON.parse(host.text(manifest) ?? '');
+  pod.spec.containers[0].image = 'etcd:3.6.5-0';
+  const text = JSON.stringify({ ...pod, metadata: { name: 'etcd' } });
+  const other = makeHost({ files: { [manifest.slice(1)]: text, [`etc/kubernetes/${path}`]: text } });
+  if (!path.startsWith('manifests/')) rmSync(other.path(manifest));
+  expect(inspect(other, { process: undefined }).faults).toEqual([expect.stringMatching(expected)]);
 });
 
 test.each<[string, Change]>([

@@ -48,3 +48,16 @@ test("quotes a running kubelet's error about etcd, not about the API server", ()
     lastError: 'ImagePullBackOff: "etcd:9"',
   });
 });
+
+test.each([
+  ['just before it', 2, 'Failed to start: address in use'],
+  ['long before it', 60, 'Main process exited, code=exited, status=1/FAILURE'],
+])("the supervisor's own error %s and systemd's status line", (_, secondsAgo, lastError) => {
+  const lines = [
+    ...log('level=error msg="Failed to start" error="address in use"', secondsAgo),
+    ...log('Main process exited, code=exited, status=1/FAILURE', 1),
+  ];
+  expect(assessSupervisor({ unit: 'k0scontroller' }, { ActiveState: 'failed' }, lines).supervisor?.lastError).toBe(
+    lastError,
+  );
+});

@@ -24,11 +24,20 @@ const etcdManifest = '/etc/kubernetes/manifests/etcd.yaml';
 /** kubeadm: the command line in the manifest of a static pod, which a recovery moves away to stop etcd. */
 export const kubeadm: DistributionProbe = {
   id: 'kubeadm',
-  probe: (host) =>
-    dropAbsent(
-      [etcdManifest, getStoppedManifest(etcdManifest)].map((path) => ({ path, outcome: evaluateManifest(host, path) })),
-    ).slice(0, 1),
+  probe: (host) => {
+    const evaluate = (path: string) => ({ path, outcome: evaluateManifest(host, path) });
+    const usual = dropAbsent([etcdManifest, getStoppedManifest(etcdManifest)].map(evaluate)).slice(0, 1);
+    if (usual[0]?.outcome.state !== 'absent') return usual;
+    // A copy beside the manifests directory counts only while its data is there and no other etcd runs.
+    const moved = movedManifests
+      .flatMap((pattern) => globHostFiles(host, pattern))
+      .map(evaluate)
+      .find(({ outcome: { server } }) => server && existsOnHost(host, `${server.settings['data-dir']}/member`));
+    return moved && findProcesses(host, 'etcd').length === 0 ? [moved] : usual;
+  },
 };
+
+const movedManifests = ['/etc/kubernetes/etcd.yaml*', '/etc/kubernetes/*/etcd.yaml'];
 
 /** minikube: kubeadm's manifest, with its own certificate directory. */
 export const minikube = createMarkerProbe('minikube', '/var/lib/minikube/certs');

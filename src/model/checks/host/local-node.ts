@@ -1,4 +1,4 @@
-import { formatDuration } from '../../../util/format.ts';
+import { formatDuration, joinNames } from '../../../util/format.ts';
 import { trimPeriod } from '../../core/message.ts';
 import { type Severity, sortBySeverity } from '../../core/severity.ts';
 import { isPresent } from '../../core/step.ts';
@@ -48,7 +48,7 @@ export const localNodeCheck: Check = {
 };
 
 export type NodeProblem = {
-  readonly id: 'only-member' | 'identity' | 'client' | 'logged' | 'empty-start';
+  readonly id: 'only-member' | 'identity' | 'client' | 'logged' | 'empty-start' | 'ignored-peers';
   readonly severity: Severity;
   readonly text: string;
   /** A shorter form of `text`. */
@@ -68,7 +68,7 @@ export const findNodeMember = ({ sample }: Moment, { members }: Facts): MemberVi
 /** The worst problem that only this host shows. */
 export function findNodeProblem(moment: Moment, facts: Facts): NodeProblem | undefined {
   if (moment.sample.localNode === undefined) return undefined;
-  const rules = [checkOnlyMember, checkIdentity, checkClient, checkClientLogs, checkEmptyStart];
+  const rules = [checkOnlyMember, checkIdentity, checkClient, checkClientLogs, checkEmptyStart, checkIgnoredPeers];
   return sortBySeverity(rules.flatMap((rule) => rule(moment, facts) ?? []))[0];
 }
 
@@ -171,5 +171,24 @@ function checkEmptyStart({ sample, at }: Moment): NodeProblem | undefined {
     effect: 'Unless this is a reinstall, clients do not see their earlier data.',
     evidence: [fault?.text, `it found no WAL in ${start.dataDir}, and created a new cluster`].filter(isPresent),
     remedy: fault?.remedy ?? 'Check --data-dir and unmounted volumes. If the data is lost, run etcdoc rescue quorum',
+  };
+}
+
+function checkIgnoredPeers({ sample }: Moment): NodeProblem | undefined {
+  const names = sample.localNode?.ignoredPeers;
+  // The member list can be newer than the inspection.
+  if (names === undefined || sample.members.length !== 1) return undefined;
+  return {
+    id: 'ignored-peers',
+    severity: 'warning',
+    text: `etcd runs as a cluster of its own, but its --initial-cluster also names ${joinNames(names)}`,
+    brief: 'etcd runs as a cluster of its own',
+    effect: 'Its writes reach no other member.',
+    evidence: [
+      'its cluster ID shows that it was created alone, as when a package starts etcd before it is configured',
+      'etcd ignores --initial-cluster once it has data',
+    ],
+    remedy:
+      'Find out which host has the data that you need, and save a snapshot on each. Then add the others to that one with empty data directories (etcdoc rescue member). If one member is intended, correct --initial-cluster',
   };
 }
