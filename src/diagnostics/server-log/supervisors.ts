@@ -1,3 +1,4 @@
+import { getOwn } from '../../util/json.ts';
 import { classifyExitCode, type ExitReport, exitKinds, type OtherLine, type ServiceEvent } from './exits.ts';
 import { toLogLine } from './line-stats.ts';
 import { copyString } from './parse/line-meta.ts';
@@ -8,7 +9,7 @@ import { findTimestamp } from './parse/timestamp.ts';
 const talos =
   /\bservice\[etcd\]\((?:Failed|Waiting(?=\): Error running)|Running(?=\): Health check successful))\): (.{1,500})/;
 const k0s =
-  /^((?:exit status \d|signal: killed|Process terminated unexpectedly|Failed to wait for process|Failed to start: ).{0,500})/;
+  /^((?:exit status \d|signal: (?:killed|terminated)|Process terminated unexpectedly|Failed to wait for process|Failed to start: ).{0,500})/;
 /** etcd-manager logs every exit, and logs this second line only if it did not stop etcd itself. */
 const etcdManager = /^W\d{4} .{1,60}\] (etcd process exited \(error=.{1,500})/;
 
@@ -24,10 +25,13 @@ export function parseSupervisorEvent({ text, program, at }: OtherLine): ServiceE
   );
 }
 
+/** By Go's names for the signals. */
+const signalExitCodes: Readonly<Record<string, number>> = { interrupt: 130, killed: 137, terminated: 143 };
+
 function toEvent(source: ExitReport['source'], text: string, at: number | undefined): ServiceEvent {
   if (text.startsWith('Health check successful')) return { type: 'start' };
-  const code = /exit (?:code|status) (\d{1,3})/.exec(text)?.[1] ?? (text.includes('signal: killed') ? 137 : undefined);
-  const exitCode = code === undefined ? undefined : Number(code);
+  const code = /exit (?:code|status) (\d{1,3})/.exec(text)?.[1];
+  const exitCode = code === undefined ? getOwn(signalExitCodes, /signal: (\w+)/.exec(text)?.[1] ?? '') : Number(code);
   const kind = exitCode === undefined ? exitKinds.failed : classifyExitCode(exitCode);
   // If the process ran, its own last line is the better reason.
   const hasRun = exitCode !== undefined || text.startsWith('Failed to wait');

@@ -122,6 +122,11 @@ const rows: [source: string, lines: string[], expected: RegExp][] = [
   ],
   [
     'k0sproject/k0s pkg/supervisor/supervisor.go',
+    [`${k0s('Failed to wait for process')} error="signal: terminated"`],
+    /^warning .*stopped by SIGTERM|code 143/,
+  ],
+  [
+    'k0sproject/k0s pkg/supervisor/supervisor.go',
     [k0s('Failed to start: permission denied')],
     /^critical .*permission denied/,
   ],

@@ -140,7 +140,10 @@ function unwrapK0s(rest: string, meta: LineMeta): string | undefined {
   applyWriterNames(meta, { program });
   meta.isSyslog = false;
   if (!isComplete) meta.truncation ??= 'cut';
-  return value;
+  const error = / error=("?)/.exec(rest.slice(end));
+  if (error === null) return value;
+  const field = rest.slice(end + error.index + ' error='.length);
+  return `${value}: ${error[1] ? parseStringLiteral(field, 0).value : field.replace(/ .*/, '')}`;
 }
 
 /** Parses `{"key"=>"value", "group"=>{"key"=>1}}]`, where quotes inside values are not escaped. */
