@@ -14,6 +14,7 @@ import {
   type UnpolledMember,
 } from '../../model/sample/sample.ts';
 import { shorten } from '../../text/shorten.ts';
+import { isLoopback, parseUrlHost } from '../../util/address.ts';
 import { toEndpointKey } from '../transport/endpoint.ts';
 import { toSampleError } from '../transport/etcd-error.ts';
 import type { ListedMember } from '../transport/grpc/etcd-client.ts';
@@ -33,14 +34,18 @@ export function createKnownCluster(configured: readonly string[], expand: boolea
   /** The member list of each cluster that has responded, by cluster ID. */
   const lists = new Map<string, readonly ListedMember[]>();
   const revisions = new Map<string, bigint>();
+  /** The endpoints that were compared with others that have the same IDs. Each with a value is a separate cluster. */
+  const twins = new Map<string, OtherCluster | undefined>();
   let clusterId: string | undefined;
 
   const listed = () => (clusterId === undefined ? undefined : lists.get(clusterId)) ?? [];
   const members = () => listed().slice(0, maxPolledMembers);
   const ids = () => new Set(members().map(({ id }) => id));
   const getClusterId = (endpoint: string) => responders.get(toEndpointKey(endpoint))?.clusterId;
+  const isTwin = (endpoint: string) => twins.get(toEndpointKey(endpoint)) !== undefined;
+  const isCompared = (endpoint: string) => twins.has(toEndpointKey(endpoint)) && !isTwin(endpoint);
   const isOtherCluster = (endpoint: string) =>
-    clusterId !== undefined && ![clusterId, undefined].includes(getClusterId(endpoint));
+    isTwin(endpoint) || (clusterId !== undefined && ![clusterId, undefined].includes(getClusterId(endpoint)));
   const findOwner = (endpoint: string): string | undefined => {
     const key = toEndpointKey(endpoint);
     const responder = responders.get(key);
@@ -58,10 +63,21 @@ export function createKnownCluster(configured: readonly string[], expand: boolea
   });
   const describeOtherCluster = (endpoint: string): OtherCluster | undefined => {
     const responder = responders.get(toEndpointKey(endpoint));
-    if (responder === undefined) return undefined;
+    if (responder === undefined || responder.clusterId === clusterId) return twins.get(toEndpointKey(endpoint));
     const { clusterId: id, memberId } = responder;
     const member = lists.get(id)?.find((entry) => entry.id === memberId);
     return { id, voters: countVoters(id), revision: revisions.get(id), name: member?.name, peerUrls: member?.peerUrls };
+  };
+  /**
+   * The IDs depend only on the peer URLs and the token, so all clusters of one with the default settings share them.
+   * Returns the configured endpoints that can therefore be different clusters, those of the polled one first.
+   */
+  const listLookalikes = (): readonly string[] => {
+    const [only, second] = listed();
+    if (configured.length < 2 || second || !only?.peerUrls.every((url) => isLoopback(parseUrlHost(url) ?? '')))
+      return [];
+    const endpoints = configured.filter((endpoint) => getClusterId(endpoint) === clusterId);
+    return endpoints.length < 2 ? [] : endpoints.toSorted((a, b) => Number(isCompared(b)) - Number(isCompared(a)));
   };
 
   return {
@@ -75,7 +91,7 @@ export function createKnownCluster(configured: readonly string[], expand: boolea
     addresses: (member: ListedMember) => {
       const inCluster = [...responders].filter(([, responder]) => responder.clusterId === clusterId);
       const owners = new Map(inCluster.map(([key, { memberId }]) => [key, memberId]));
-      return listMemberAddresses(member, { endpoints: configured, owners, ids: ids() });
+      return listMemberAddresses(member, { endpoints: configured.filter((one) => !isTwin(one)), owners, ids: ids() });
     },
     hasResponse: () => responders.size > 0,
     /** Whether a real member list is known. A learner's stands in for it until then, and has no voters. */
@@ -92,7 +108,13 @@ export function createKnownCluster(configured: readonly string[], expand: boolea
     recordFailure: (endpoint: string, error: unknown) => {
       failures.set(toEndpointKey(endpoint), { endpoint, error: toSampleError(error) });
       // A member of this cluster stays the owner of its endpoint while it is down.
-      if (isOtherCluster(endpoint)) responders.delete(toEndpointKey(endpoint));
+      if (!isOtherCluster(endpoint)) return;
+      responders.delete(toEndpointKey(endpoint));
+      twins.delete(toEndpointKey(endpoint));
+    },
+    listLookalikes,
+    recordTwin: (endpoint: string, twin: OtherCluster | undefined) => {
+      twins.set(toEndpointKey(endpoint), twin);
     },
     /**
      * Selects the likeliest cluster among the configured endpoints, regardless of their order. After that, only a
@@ -114,13 +136,19 @@ export function createKnownCluster(configured: readonly string[], expand: boolea
         .some((key) => isPending(key) && !allMembers.some((member) => advertises(member, key)));
     },
     /** The configured endpoints whose member is unknown or in another cluster. */
-    listUnidentified: () =>
-      configured.filter((endpoint) => isOtherCluster(endpoint) || findOwner(endpoint) === undefined),
+    listUnidentified: () => {
+      const uncompared = listLookalikes().filter((endpoint) => !isCompared(endpoint));
+      return configured.filter(
+        (one) => isOtherCluster(one) || findOwner(one) === undefined || uncompared.includes(one),
+      );
+    },
     /** The configured endpoints that belong to no member of this cluster, each with the reason. */
     listUnassigned: () =>
       configured.flatMap((endpoint): EndpointSample[] => {
         if (isOtherCluster(endpoint)) {
-          const text = `${endpoint} belongs to another cluster (${getClusterId(endpoint)}, this one is ${clusterId})`;
+          const id = getClusterId(endpoint);
+          const ids = id === clusterId ? 'it has the same default IDs' : `${id}, this one is ${clusterId}`;
+          const text = `${endpoint} belongs to another cluster (${ids})`;
           const error: SampleError = { kind: 'cluster-mismatch', text: shorten(text) };
           return [{ endpoint, error, cluster: describeOtherCluster(endpoint) }];
         }
@@ -153,6 +181,7 @@ export function createKnownCluster(configured: readonly string[], expand: boolea
       responders.clear();
       lists.clear();
       revisions.clear();
+      twins.clear();
     },
   };
 }

@@ -45,6 +45,38 @@ export async function findCluster(endpoints: readonly string[], query: Query, pe
   if (cluster.hasMultipleClusters())
     await waitAtMost(Promise.all(endpoints.map((endpoint) => fetchRevision(endpoint, query))), graceMs);
   cluster.selectCluster();
+  await separateLookalikes(query);
+}
+
+/** Compares the endpoints that respond as the same only member with the first of them. */
+async function separateLookalikes({ client, cluster, deadlineAt }: Query): Promise<void> {
+  const [first, ...others] = cluster.listLookalikes();
+  if (first === undefined || others.length === 0) return;
+  const read = async (endpoint: string) => {
+    const deadlineMs = Math.max(graceMs, getRemainingMs(deadlineAt));
+    const [list, { status }] = await Promise.all([
+      client(endpoint).memberList(deadlineMs),
+      client(endpoint).status(deadlineMs),
+    ]);
+    return { ...list, ...status, member: list.members[0] };
+  };
+  const compare = async (endpoint: string) => {
+    // The revision of one member only grows, so a read in between lies between the other two.
+    const [before, other, after] = [await read(first), await read(endpoint), await read(first)];
+    const { name, peerUrls, clientUrls } = other.member ?? {};
+    const isSame =
+      name === after.member?.name &&
+      `${clientUrls}` === `${after.member?.clientUrls}` &&
+      (['revision', 'raftIndex'] as const).every(
+        (field) => before[field] <= other[field] && other[field] <= after[field],
+      );
+    cluster.recordMemberList(after.from.clusterId, after.members);
+    const twin = { id: other.from.clusterId, voters: 1, revision: other.revision, name, peerUrls };
+    cluster.recordTwin(first, undefined);
+    cluster.recordTwin(endpoint, isSame ? undefined : twin);
+  };
+  // If a read fails, the last result stays.
+  await Promise.allSettled(others.map(compare));
 }
 
 /** Returns the first member list with the local member. An old address can belong to another cluster by now. */
@@ -65,6 +97,7 @@ export async function identifyEndpoints(endpoints: readonly string[], query: Que
     if ((await identify(endpoint, query)) && query.cluster.hasMultipleClusters()) await fetchRevision(endpoint, query);
   });
   await Promise.all(requests);
+  if (endpoints.length > 0) await separateLookalikes(query);
 }
 
 /** Takes the member list from the first of `sources` that responds for this cluster. */

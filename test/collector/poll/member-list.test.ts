@@ -90,3 +90,28 @@ test('takes the member list from the next member if the first hangs', async () =
   await refreshMemberList(sources, { client, cluster, deadlineAt: performance.now() + 60_000 });
   expect(cluster.members()).toEqual(members);
 });
+
+test.each([
+  ['one member that is being written to', { a: 'x', b: 'x' }, () => 1, []],
+  ['different names', { a: 'x', b: 'y' }, () => 0, ['http://b:2379']],
+  ['different data', { a: 'x', b: 'x' }, (host: string) => (host === 'b' ? 5 : 0), ['http://b:2379']],
+])('two endpoints with the default IDs and %s', async (_, names: Record<string, string>, getWrites, separate) => {
+  const from = { clusterId: 'cdf818194e3a8c32', memberId: '8e9e05c52164694d' };
+  const urls = { peerUrls: ['http://localhost:2380'], clientUrls: ['http://localhost:2379'] };
+  let shared = 1n;
+  const client = (endpoint: string) => {
+    const { hostname } = new URL(endpoint);
+    const members = [{ id: from.memberId, name: names[hostname], learner: false, ...urls }];
+    const status = async () => {
+      const writes = BigInt(getWrites(hostname));
+      if (writes === 1n) shared += 1n;
+      return { from, status: { revision: shared + writes, raftIndex: shared + writes } };
+    };
+    return { memberList: async () => ({ from, members }), status } as unknown as EtcdClient;
+  };
+  const endpoints = ['http://a:2379', 'http://b:2379'];
+  const cluster = createKnownCluster(endpoints, true);
+  await findCluster(endpoints, { client, cluster, deadlineAt: performance.now() + 5_000 });
+  expect(cluster.listUnassigned().map(({ endpoint }) => endpoint)).toEqual(separate);
+  expect([cluster.members()[0]?.name, cluster.listUnidentified()]).toEqual(['x', separate]);
+});

@@ -89,7 +89,7 @@ function explainForeignEndpoint(
       expectedMember === undefined &&
         detail('either the endpoint is wrong, or a member was bootstrapped as a new cluster by mistake'),
     ],
-    against: 'not down: it responds with a different cluster id',
+    against: `not down: it responds ${details?.id === context.view.clusterId ? 'with another name or other data' : 'with a different cluster id'}`,
     steps: [
       expectedMember === undefined && 'Remove it from --endpoints if it is meant to be a separate cluster',
       ...(isEmpty

@@ -13,9 +13,12 @@ export type ForeignCluster = {
   readonly expectedMember?: MemberView | undefined;
 };
 
-export function findForeignClusters({ endpoints, members }: Facts): readonly ForeignCluster[] {
+export function findForeignClusters({ endpoints, members, clusterId }: Facts): readonly ForeignCluster[] {
   const foreign = endpoints.filter(({ error }) => error.kind === 'cluster-mismatch');
-  const groups = Map.groupBy(foreign, ({ cluster, endpoint }) => cluster?.id ?? endpoint);
+  // Clusters with the default settings share their ID.
+  const groups = Map.groupBy(foreign, ({ cluster, endpoint }) =>
+    cluster && cluster.id !== clusterId ? cluster.id : endpoint,
+  );
   return [...groups.values()].flatMap(([first, ...others]) => {
     if (first === undefined) return [];
     const expectedMember = members.find((member) => isExpectedAt(member, [first, ...others]));

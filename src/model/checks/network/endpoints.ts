@@ -131,7 +131,9 @@ function reportForeignCluster(cluster: ForeignCluster, { clusterId }: Facts): Ch
     subjectName: endpoint,
     severity: 'critical',
     text: [
-      `belongs to another cluster (${details ? `${details.id}, ` : ''}this one is ${clusterId})`,
+      details && details.id === clusterId
+        ? 'belongs to another cluster with the same default IDs'
+        : `belongs to another cluster (${details ? `${details.id}, ` : ''}this one is ${clusterId})`,
       details && `: ${formatClusterSize(details)}`,
       rest.length > 0 && `; so ${plural(rest, 'does', 'do')} ${rest.map((other) => other.endpoint).join(', ')}`,
       expectedMember && `; ${expectedMember.label} was added for it and never started`,
