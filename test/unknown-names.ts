@@ -87,6 +87,7 @@ const otherFlags = new Set([
     '--experimental-',
   ],
   ...['--key-file', '--trusted-ca-file', '--peer-trusted-ca-file', '--peer-cert-allowed-cn'],
+  ...['--peer-cert-allowed-hostname', '--peer-crl-file'],
   ...['--client-crl-file', '--listen-client-http-urls', '--max-request-bytes'],
   ...['--keys-only', '--range'],
   ...['--max-txn-ops', '--auth-token-ttl', '--grpc-keepalive-min-time'],

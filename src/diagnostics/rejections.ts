@@ -1,13 +1,7 @@
 import { parseKeyScope } from '../collector/etcd-files/keys.ts';
 import { evaluateConditions } from '../model/checks/config/conditions.ts';
-import { etcdErrors } from '../model/core/etcd-errors.ts';
-import {
-  type ClientErrorId,
-  clientErrors,
-  handledCallsFamily,
-  listPossibleErrors,
-  rejectionKinds,
-} from '../model/sample/client-errors.ts';
+import { findRequestError, requestErrors } from '../model/core/etcd-errors.ts';
+import { handledCallsFamily, listPossibleErrors, rejectionKinds } from '../model/sample/client-errors.ts';
 import { sumSeries } from '../model/sample/series-index.ts';
 import { countActiveLeases } from '../model/view/leases.ts';
 import type { ClusterView } from '../model/view/view.ts';
@@ -16,6 +10,7 @@ import { formatDuration, formatInteger, formatPerSecond, formatTimes, joinNames,
 import { sum, sumBy } from '../util/math.ts';
 import type { Conclusion } from './diagnostic.ts';
 import type { LogLine } from './server-log/parse/log-entry.ts';
+import { rejectionMessage } from './server-log/patterns/fallbacks.ts';
 
 /** Rejected requests, from the metrics of all members and from the local server log. */
 export type Rejections = { readonly counted: readonly CountedRejection[]; readonly logged: readonly LoggedRejection[] };
@@ -99,26 +94,13 @@ export function countRejections(view: ClusterView): readonly CountedRejection[] 
       kind.where.grpc_method.flatMap((method) => {
         const count = metrics && sumSeries(metrics.set, handledCallsFamily, { ...kind.where, grpc_method: method });
         if (!count) return [];
-        const messages = listPossibleErrors(kind, [method], users).errors.map((id) => clientErrors[id].message);
+        const messages = listPossibleErrors(kind, [method], users).errors.map((id) => requestErrors[id].message);
         return { member, method, code: kind.where.grpc_code, count, messages };
       }),
     ),
   );
   return rejections.toSorted((a, b) => b.count - a.count);
 }
-
-/** The errors that etcd logs. For reads, it logs only an invalid token. */
-const loggedErrors: readonly (readonly [regex: RegExp, error: ClientErrorId])[] = [
-  [etcdErrors.noUser, 'noUser'],
-  [etcdErrors.outdatedToken, 'outdatedToken'],
-  [etcdErrors.denied, 'denied'],
-  [etcdErrors.wrongPassword, 'wrongPassword'],
-  [etcdErrors.invalidToken, 'invalidToken'],
-  [/lease not found/, 'leaseNotFound'],
-  [/too large lease TTL/, 'longLease'],
-];
-
-const rejectionMessage = /^(?:\w+: )?(?:failed to apply request|invalid authentication|invalid auth token)/;
 
 const extractField = (request: string, name: string): string | undefined =>
   new RegExp(String.raw`\b${name}:\s*\\*"([^"\\]+)`).exec(request)?.[1];
@@ -129,11 +111,11 @@ export function createRejectionTally() {
   return {
     add({ at, message: text, fields }: LogLine): void {
       if (!rejectionMessage.test(text)) return;
-      const [, error] = loggedErrors.find(([regex]) => regex.test(fields.error ?? text)) ?? [];
+      const error = findRequestError(fields.error ?? text);
       const request = fields.request ?? text;
-      // etcd revokes expired leases itself, and does so twice when it is busy.
-      if (error === undefined || /\blease_revoke:/.test(request)) return;
-      const { message } = clientErrors[error];
+      // etcd revokes expired leases itself, twice when it is busy. Each API server tries the same compaction.
+      if (error === undefined || /\b(?:lease_revoke|compaction):/.test(request)) return;
+      const { message } = requestErrors[error];
       const key = extractField(request, 'key');
       const origin = {
         user: fields.user ?? extractField(request, 'username'),

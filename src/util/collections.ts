@@ -71,3 +71,12 @@ export const listDistinct = <Item, Value>(
 export const listGroups = <Item>(items: readonly Item[], getKey: (item: Item) => unknown): Item[][] => [
   ...Map.groupBy(items, getKey).values(),
 ];
+
+export const mapValues = <Key extends string, From, To>(
+  record: Readonly<Record<Key, From>>,
+  map: (value: From, key: Key) => To,
+): Readonly<Record<Key, To>> =>
+  Object.fromEntries(Object.entries<From>(record).map(([key, value]) => [key, map(value, key as Key)])) as Record<
+    Key,
+    To
+  >;

@@ -27,6 +27,12 @@ describe('a warning that a serving member keeps repeating', () => {
       /CA that etcd does not trust/,
     ],
     [['request cluster ID mismatch', {}] as const, 'UNHEALTHY', 'c: cluster id mismatch', /another cluster/],
+    [
+      ['failed to apply request', { error: 'auth: user name is empty' }] as const,
+      'DEGRADED',
+      'c: etcd rejects requests: missing user',
+      /^Give the client a user/,
+    ],
     [unknown, 'DEGRADED', 'c: failed to revoke lease: auth: invalid auth token', /etcdoc diagnose logs/],
   ])('takes the headline: %j', async (warning, badge, headline, step) => {
     const diagnosis = await createHost(repeat(warning)).poll(makeRunningMember('c'));

@@ -1,4 +1,4 @@
-import { alarmMessages, etcdErrors, joinRegexes } from '../core/etcd-errors.ts';
+import { alarmMessages, etcdErrors, joinRegexes, memberRefusal } from '../core/etcd-errors.ts';
 
 /** Only the server logs these, and each is a critical problem. */
 const fatalServerMessage = joinRegexes(
@@ -30,7 +30,7 @@ export const perfFailure =
 
 export const stalledLearner = /Learner \S{1,300} stalled at RaftAppliedIndex=\d+(?: for \S{1,30}s)?/;
 
-const { leaderChanged, timedOut, refused, memberRefused } = etcdErrors;
+const { leaderChanged, timedOut, tooManyRequests, tooLarge, stopped } = etcdErrors;
 
 /** The known failure messages of etcd, etcdctl, K3s and the API server's `/readyz`. */
 export const etcdMessage = joinRegexes(
@@ -38,8 +38,10 @@ export const etcdMessage = joinRegexes(
   serverMessage,
   leaderChanged,
   timedOut,
-  refused,
-  memberRefused,
+  tooManyRequests,
+  tooLarge,
+  stopped,
+  memberRefusal,
   perfFailure,
   stalledLearner,
   /\[-\]etcd[\w-]{0,30} failed.*/,

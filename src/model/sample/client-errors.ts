@@ -1,41 +1,4 @@
-type ClientError = {
-  readonly message: string;
-  readonly short: string;
-  /** Only this gRPC method returns the error. */
-  readonly method?: string;
-  /** The error occurs only with authentication enabled. */
-  readonly needsAuth?: true;
-};
-
-const errors = {
-  tooLarge: { message: 'etcdserver: request is too large', short: 'request too large' },
-  tooManyOperations: {
-    message: 'etcdserver: too many operations in txn request',
-    short: 'too many operations',
-    method: 'Txn',
-  },
-  duplicateKey: { message: 'etcdserver: duplicate key given in txn request', short: 'duplicate key', method: 'Txn' },
-  noKey: { message: 'etcdserver: key is not provided', short: 'missing key' },
-  keyNotFound: { message: 'etcdserver: key not found', short: 'key not found', method: 'Put' },
-  invalidSort: { message: 'etcdserver: invalid sort option', short: 'invalid sort option', method: 'Range' },
-  noUser: { message: 'etcdserver: user name is empty', short: 'missing user', needsAuth: true },
-  wrongPassword: {
-    message: 'etcdserver: authentication failed, invalid user ID or password',
-    short: 'wrong user or password',
-  },
-  invalidToken: { message: 'etcdserver: invalid auth token', short: 'invalid auth token', needsAuth: true },
-  outdatedToken: { message: 'etcdserver: revision of auth store is old', short: 'outdated JWT', needsAuth: true },
-  denied: { message: 'etcdserver: permission denied', short: 'permission denied', needsAuth: true },
-  leaseNotFound: { message: 'etcdserver: requested lease not found', short: 'lease not found' },
-  longLease: { message: 'etcdserver: too large lease TTL', short: 'lease TTL too large' },
-  compacted: { message: 'etcdserver: mvcc: required revision has been compacted', short: 'compacted revision' },
-  futureRevision: { message: 'etcdserver: mvcc: required revision is a future revision', short: 'future revision' },
-} as const satisfies Record<string, ClientError>;
-
-export type ClientErrorId = keyof typeof errors;
-
-/** The errors with which etcd rejects an invalid request. The messages are the same from 3.4 to 3.7. */
-export const clientErrors: Readonly<Record<ClientErrorId, ClientError>> = errors;
+import { type RequestErrorId, requestErrors } from '../core/etcd-errors.ts';
 
 /** etcd counts rejected calls only by method and gRPC code, so most groups have several possible errors. */
 export type RejectionKind = {
@@ -43,8 +6,8 @@ export type RejectionKind = {
   readonly calls: string;
   readonly where: { readonly grpc_code: string; readonly grpc_method: readonly string[] };
   /** The most likely first. */
-  readonly errors: readonly ClientErrorId[];
-  readonly rareErrors?: readonly ClientErrorId[];
+  readonly errors: readonly RequestErrorId[];
+  readonly rareErrors?: readonly RequestErrorId[];
   /** Whether healthy clients get it too: `sometimes` (a wrong user) or `in bursts` (after a compaction or restart). */
   readonly expected: 'never' | 'sometimes' | 'in bursts';
 };
@@ -117,14 +80,16 @@ export const rejectedCallsFilter = {
   grpc_method: [...new Set(Object.values(kinds).flatMap(({ where }) => where.grpc_method))],
 };
 
+export const rejectedWritesFilter = { ...rejectedCallsFilter, grpc_method: [...writeMethods, 'DeleteRange'] };
+
 /** Narrows the errors to those that these methods can return. `hasAuth` is undefined if that is unknown. */
 export function listPossibleErrors(
   kind: Pick<RejectionKind, 'errors' | 'rareErrors'>,
   methods: readonly string[],
   hasAuth: boolean | undefined,
 ): Required<Pick<RejectionKind, 'errors' | 'rareErrors'>> {
-  const isPossible = (id: ClientErrorId) => {
-    const { method, needsAuth } = clientErrors[id];
+  const isPossible = (id: RequestErrorId) => {
+    const { method, needsAuth } = requestErrors[id];
     return (method === undefined || methods.includes(method)) && !(needsAuth && hasAuth === false);
   };
   const [likely, rare] = [kind.errors.filter(isPossible), (kind.rareErrors ?? []).filter(isPossible)];

@@ -1,4 +1,4 @@
-import { etcdErrors, joinRegexes } from '../../../model/core/etcd-errors.ts';
+import { etcdErrors, joinRegexes, memberRefusal } from '../../../model/core/etcd-errors.ts';
 import {
   decisiveMessage,
   perfFailure,
@@ -8,6 +8,7 @@ import {
 } from '../../../model/files/about-etcd.ts';
 import { findClientProgram } from '../parse/client-programs.ts';
 import type { LogLine } from '../parse/log-entry.ts';
+import { findRejectionPattern } from './fallbacks.ts';
 import { clientExits, clientFailures, type LogKind, type LogPattern, peerLoss } from './log-pattern.ts';
 import { logPatterns } from './server.ts';
 
@@ -59,7 +60,7 @@ const clientPatterns: readonly LogPattern[] = [
   {
     id: 'join-failed',
     title: 'failed to join',
-    regex: joinRegexes(etcdErrors.memberRefused, /duplicate node name|etcd (?:cluster )?join failed/),
+    regex: joinRegexes(memberRefusal, /duplicate node name|etcd (?:cluster )?join failed/),
     severity: 'critical',
     isTransient: true,
     explains: clientFailures,
@@ -187,5 +188,6 @@ export function matchClientPattern(text: string, { level, program, quotedIn }: L
   const known = serverMessage.test(text) ? findIn(logPatterns) : findIn(clientPatterns);
   if (level === 'fatal') return known ?? (runsEtcd ? findIn(logPatterns) : undefined) ?? clientExitPattern;
   if ((quotedIn === undefined ? harmlessInLog : harmless).test(text) && !decisiveMessage.test(text)) return undefined;
-  return known ?? (level !== 'info' || reportsFailure(text) ? otherClientErrorPattern : undefined);
+  if (known !== undefined || (level === 'info' && !reportsFailure(text))) return known;
+  return (text.includes('etcdserver: ') && findRejectionPattern(text)) || otherClientErrorPattern;
 }

@@ -73,8 +73,25 @@ export const connectionPatterns: readonly LogPattern[] = [
       `(?:${peerMessage}).*(?:x509: |remote error: tls: |certificate authentication failed|certificate serial \\w+ revoked)`,
     ),
     severity: 'warning',
-    advice:
-      'One member rejects the peer certificate of another. With "remote error", this member\'s certificate was rejected, and the other member\'s log shows why. Check its addresses, key usage, expiry and CA, and --peer-cert-allowed-cn. etcd trusts a replaced CA file only after a restart.',
+    variants: [
+      {
+        regex: /remote error: /,
+        advice:
+          "A peer rejects this member's certificate. Run etcdoc diagnose logs on that peer, whose log has the reason.",
+      },
+      {
+        regex: /signed by unknown authority/,
+        advice:
+          "A peer's certificate is not signed by a CA in --peer-trusted-ca-file. Reissue it, or add its CA to that file. etcd trusts a replaced CA file only after a restart.",
+      },
+      {
+        regex: /certificate authentication failed/,
+        advice:
+          "A peer's certificate does not match --peer-cert-allowed-cn or --peer-cert-allowed-hostname. Correct one of them.",
+      },
+      { regex: / revoked/, advice: "A peer's certificate is listed in --peer-crl-file. Issue a new one." },
+    ],
+    advice: 'This member rejects the certificate of a peer. Check its addresses, key usage, expiry and CA.',
   },
   {
     id: 'peer-scheme',

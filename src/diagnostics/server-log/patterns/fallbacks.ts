@@ -1,6 +1,13 @@
 import { formatExitAdvice } from '../../../model/commands/exit-advice.ts';
-import { etcdErrors, joinRegexes } from '../../../model/core/etcd-errors.ts';
+import {
+  etcdErrors,
+  findRequestError,
+  joinRegexes,
+  requestErrors,
+  toRejectionKind,
+} from '../../../model/core/etcd-errors.ts';
 import { reportsFailure } from '../../../model/files/about-etcd.ts';
+import { mapValues } from '../../../util/collections.ts';
 import type { LogLine } from '../parse/log-entry.ts';
 import { clientFailures, type LogKind, type LogPattern } from './log-pattern.ts';
 
@@ -86,6 +93,26 @@ export const otherWarningPattern: LogPattern = {
   minCount: 3,
 };
 
+/** Other lines with these errors are about etcd's own requests. For reads, it logs only an invalid token. */
+export const rejectionMessage = /^(?:\w+: )?(?:failed to apply request|invalid authentication|invalid auth token)/;
+
+const rejectionPatterns = mapValues(
+  requestErrors,
+  ({ short, advice }, id): LogPattern => ({
+    ...otherWarningPattern,
+    id: toRejectionKind(id),
+    title: short,
+    describe: () => `etcd rejects requests: ${short}`,
+    isFallback: undefined,
+    advice: `${advice}.`,
+  }),
+);
+
+export function findRejectionPattern(text: string): LogPattern | undefined {
+  const id = findRequestError(text);
+  return id && rejectionPatterns[id];
+}
+
 /** Newer releases log this error at every shutdown. */
 const shutdownPattern: LogPattern = {
   id: 'closing',
@@ -102,7 +129,9 @@ const harmless = joinRegexes(
   /ignoring (?:client|peer|key)|found invalid file|ignored file|unexpected non.snap|no data-dir provided|'data-dir' was empty/,
   // A client hung up, or asked for something that no longer exists.
   /context canceled|code = Canceled|transport is closing|client disconnected|; CANCEL|use of closed network connection/,
-  /rejected connection|TLS handshake error|grpc: Server\.|lease not found|is a future revision/,
+  /rejected connection|TLS handshake error|grpc: Server\./,
+  etcdErrors.leaseNotFound,
+  etcdErrors.futureRevision,
   etcdErrors.compacted,
   // "peer unreachable" and "late heartbeat" cover these.
   /TCP streaming connection(?!.*timeout)|failed to get version|cannot get the version of|server is likely overloaded/,
@@ -119,7 +148,8 @@ export function matchFallback(text: string, level: LogLine['level']): LogPattern
   if (level === 'info' || level === 'debug' || (level === 'unknown' && !reportsFailure(text))) return undefined;
   if (shutdownPattern.regex.test(text)) return shutdownPattern;
   if (harmless.test(text)) return undefined;
-  return level === 'error' ? otherErrorPattern : otherWarningPattern;
+  const rejection = rejectionMessage.test(text) ? findRejectionPattern(text) : undefined;
+  return rejection ?? (level === 'error' ? otherErrorPattern : otherWarningPattern);
 }
 
 /** Installers retry a join until etcd accepts it, and a removed member keeps connecting until it has noticed. */

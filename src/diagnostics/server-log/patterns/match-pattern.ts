@@ -5,7 +5,7 @@ import { getMessageWithError } from '../format-line.ts';
 import type { LogLine } from '../parse/log-entry.ts';
 import { parseSlowRequest } from '../slow-requests.ts';
 import { matchClientPattern } from './clients.ts';
-import { matchFallback } from './fallbacks.ts';
+import { findRejectionPattern, matchFallback } from './fallbacks.ts';
 import type { LogKind, LogPattern } from './log-pattern.ts';
 import { logPatterns } from './server.ts';
 
@@ -40,8 +40,13 @@ const maintenanceCall = /\/(?:MoveLeader|Defragment)$/;
 const cache = new Map<string, { readonly level: LogLine['level']; readonly pattern: LogPattern | undefined }>();
 const maxCacheSize = 200;
 
-export const pickAdvice = ({ variants, advice }: LogKind, example: LogLine): string =>
-  variants?.find(({ regex }) => regex.test(getMessageWithError(example)))?.advice ?? advice;
+/** The advice for the exact error that a client got comes before that for its pattern. */
+export function pickAdvice({ variants, advice }: LogKind, example: LogLine): string {
+  const text = getMessageWithError(example);
+  const rejection =
+    example.program !== undefined && text.includes('etcdserver: ') ? findRejectionPattern(text) : undefined;
+  return rejection?.advice ?? variants?.find(({ regex }) => regex.test(text))?.advice ?? advice;
+}
 
 export function extractLoggedSeconds({ duration }: LogKind, { message, fields }: LogLine): number | undefined {
   if (duration === undefined) return undefined;

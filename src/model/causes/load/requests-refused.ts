@@ -1,7 +1,7 @@
 import { formatDuration, formatInteger, joinLabels, joinNames } from '../../../util/format.ts';
 import { describeRejectedCalls, findRejectedCalls, type RejectedCalls } from '../../checks/load/requests-refused.ts';
-import { disruptive, inEtcdArg } from '../../core/step.ts';
-import { type ClientErrorId, clientErrors } from '../../sample/client-errors.ts';
+import { type RequestErrorId, requestErrors, toRejectionKind } from '../../core/etcd-errors.ts';
+import { disruptive } from '../../core/step.ts';
 import type { Cause } from '../../view/cause.ts';
 import { type CauseDefinition, detail } from '../cause-definition.ts';
 import { getFindings, suggestClientCheck } from '../evidence.ts';
@@ -17,21 +17,29 @@ export const requestsRefused: CauseDefinition = {
     const support = getFindings(context, ['requests-refused']);
     const found = support.length === 0 ? [] : findRejectedCalls(context.view, context.moment);
     const retention = found[0]?.errors.includes('compacted') ? findShortRetention(context) : undefined;
-    // A short retention settles which of the two errors with that code the clients get.
-    const rejected = found.map((group) =>
-      retention?.isRecurring ? { ...group, errors: group.errors.filter((id) => id !== 'futureRevision') } : group,
-    );
+    const warnings = getFindings(context, ['log-warning']);
+    const findWarnings = (id: RequestErrorId) => warnings.filter(({ logged }) => logged?.kind === toRejectionKind(id));
+    // The local log, or a short retention, settles which of the errors with one code the clients get.
+    const rejected = found.map((group) => {
+      const logged = [...group.errors, ...group.rareErrors].filter((id) => findWarnings(id).length > 0);
+      if (logged.length > 0 && !group.isUncertain) return { ...group, errors: logged, rareErrors: [] };
+      return retention?.isRecurring
+        ? { ...group, errors: group.errors.filter((id) => id !== 'futureRevision') }
+        : group;
+    });
     const [main, ...others] = rejected;
     if (main === undefined) return [];
     const errors = [...new Set(rejected.flatMap((group) => group.errors))];
-    const [member] = main.members;
+    const findClient = main.members[0] && suggestClientCheck(main.members[0]);
+    const fixes = errors.map((id) => requestErrors[id].advice);
     return {
       confidence: rateConfidence(main),
-      severity: 'info',
+      severity: errors.flatMap(findWarnings)[0]?.severity ?? 'info',
       headline: retention?.isRecurring
         ? `etcd keeps only about ${formatDuration(retention.seconds)} of history, which is ${main.isUncertain ? 'possibly ' : ''}too short for its clients.`
         : `${describeRejectedCalls(main)}.`,
       support,
+      consequences: errors.flatMap(findWarnings),
       evidence: [
         retention?.isRecurring === true && describeRejectedCalls(main),
         retention?.evidence,
@@ -46,8 +54,8 @@ export const requestsRefused: CauseDefinition = {
         : undefined,
       steps: [
         retention?.step,
-        member && suggestClientCheck(member),
-        ...errors.map((id) => adviceByError[id]),
+        // With several possible errors, the client's log has to decide first.
+        ...(errors.length === 1 && !main.isUncertain ? [...fixes, findClient] : [findClient, ...fixes]),
         detail(errors.includes('tooLarge') && disruptive(raiseLimit)),
       ],
     };
@@ -60,7 +68,7 @@ function rateConfidence({ isUncertain, errors }: RejectedCalls): Cause['confiden
   return errors.length > 1 ? 'medium' : 'high';
 }
 
-const quoteError = (id: ClientErrorId): string => `"${clientErrors[id].message}"`;
+const quoteError = (id: RequestErrorId): string => `"${requestErrors[id].message}"`;
 
 const describeErrors = ({ errors, isUncertain }: RejectedCalls): readonly string[] =>
   errors.map(
@@ -79,21 +87,3 @@ function describeRareErrors({ rareErrors }: RejectedCalls): string | undefined {
 
 const raiseLimit =
   'Restart the members one at a time to apply a higher limit. A large request delays all others while it is written';
-
-const adviceByError: Readonly<Record<ClientErrorId, string>> = {
-  tooLarge: `Send smaller requests, or raise --max-request-bytes from its default of 1.5 MiB ${inEtcdArg}`,
-  tooManyOperations: `Split the transaction, or raise --max-txn-ops from its default of 128 ${inEtcdArg}`,
-  duplicateKey: 'Change the client to write each key only once per transaction',
-  noKey: 'Change the client to send a key with each request',
-  keyNotFound: 'Change the client to use ignore_value and ignore_lease only for keys that exist',
-  invalidSort: 'Change the client to send a valid sort order and sort target',
-  noUser: 'Give the client a user and password, or a client certificate for a user',
-  wrongPassword: "Correct the client's password. etcd's log names the user",
-  invalidToken: 'Make the client log in again. Tokens expire after --auth-token-ttl and at a restart',
-  outdatedToken: 'Make the client log in again, or restart it. Any change to a user or role invalidates all JWTs',
-  denied: "Grant the user's role access to these keys, if it should have it: etcdctl role grant-permission",
-  leaseNotFound: 'Make the client request a new lease after expiry, or restart it',
-  longLease: 'Make the client request a TTL of at most 9,000,000,000 seconds',
-  compacted: 'Make the client read again and resume from the new revision, or restart it',
-  futureRevision: 'If etcd was restored to older data, restart all its clients',
-};

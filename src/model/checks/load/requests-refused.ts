@@ -1,11 +1,10 @@
 import { formatCount, joinLabels, joinNames } from '../../../util/format.ts';
 import { sumBy } from '../../../util/math.ts';
+import { type RequestErrorId, requestErrors } from '../../core/etcd-errors.ts';
 import type { Moment } from '../../history/moment.ts';
 import { getPageSpan, getPageSpanBetween, type PageSpan, sumIncrease } from '../../history/page-span.ts';
 import { findLastStreak } from '../../history/streak.ts';
 import {
-  type ClientErrorId,
-  clientErrors,
   handledCallsFamily,
   listPossibleErrors,
   type RejectionKind,
@@ -52,7 +51,7 @@ export const requestsRefusedCheck: Check = {
 /** "cp-1 rejects 7 writes/s: too large or too many operations" */
 export function describeRejectedCalls(
   { calls, isUncertain, count, seconds, members, errors }: RejectedCalls,
-  describeError: (error: ClientErrorId) => string = (error) => clientErrors[error].short,
+  describeError: (error: RequestErrorId) => string = (error) => requestErrors[error].short,
 ): string {
   const rate = count / seconds;
   const [amount, unit] = rate < 0.75 ? [60 * rate, 'min'] : [rate, 's'];
