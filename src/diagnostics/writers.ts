@@ -62,7 +62,8 @@ export const writersDiagnostic: MemberDiagnostic<WritersData> = {
     const observation = confirmed
       ? yield* callAnyMember(context, (member) => observeWatch(member, context, seconds))
       : yield* observeWal(context, seconds);
-    return signal.aborted ? undefined : conclude(observation);
+    // A watch has only the writes that were applied.
+    return signal.aborted ? undefined : conclude(observation, !confirmed && writes?.isRejected);
   },
 };
 
@@ -130,7 +131,7 @@ async function* observeWatch(
   return { writes: sumWrites([sample]), source: `a watch on all keys (${member.label} sent ${formatBytes(bytes)})` };
 }
 
-function conclude({ writes, source }: Observation): Conclusion<WritersData> {
+function conclude({ writes, source }: Observation, hasRejected = false): Conclusion<WritersData> {
   const { seconds, total, writers: ranked, others } = writes;
   const [first] = ranked;
   const shown = ranked.slice(0, maxRows);
@@ -140,7 +141,7 @@ function conclude({ writes, source }: Observation): Conclusion<WritersData> {
     summary:
       first === undefined
         ? `no writes in ${Math.round(seconds)} s`
-        : `${formatPerSecond(total.writesPerSecond)} writes, ${formatRatio(first.share)} of them ${describeWriteTarget(first)}${first.writer === undefined ? '' : ` by ${first.writer}`}`,
+        : `${formatPerSecond(total.writesPerSecond)} ${hasRejected ? 'attempted ' : ''}writes, ${formatRatio(first.share)} of them ${describeWriteTarget(first)}${first.writer === undefined ? '' : ` by ${first.writer}`}`,
     table: {
       columns: ['WRITER', 'RESOURCE', 'WRITES/s', 'SHARE', 'BYTES/min'],
       rows: shown.map((entry) => [
@@ -152,6 +153,7 @@ function conclude({ writes, source }: Observation): Conclusion<WritersData> {
       ]),
     },
     notes: [
+      hasRejected && 'The WAL also has the writes that etcd rejects. Run etcdoc check to see why it does.',
       ranked.some(({ writer }) => writer === undefined) &&
         'A dash means that the writer is unknown. Encrypted objects, Secrets, deletes and writes that do not update managedFields name no writer. Nor do most HTTP clients, or clients without a user or certificate.',
       ranked.some(({ writer }) => writer === gatewayWriter) &&

@@ -9,6 +9,8 @@ export type WritesView = {
   /** Writes that are not attributed to a listed writer. */
   readonly others: WriteRates;
   readonly total: WriteRates;
+  /** Set if etcd rejects many of these proposals, so that they are only attempts. */
+  readonly isRejected?: boolean | undefined;
   /** The reason why the data is missing or incomplete. */
   readonly problem?: string | undefined;
 };

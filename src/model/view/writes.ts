@@ -3,9 +3,11 @@ import { formatBytes, formatPerSecond, formatRatio } from '../../util/format.ts'
 import { sumBy } from '../../util/math.ts';
 import { defaultWindowSeconds } from '../core/option-values.ts';
 import type { Moment } from '../history/moment.ts';
+import { getPageSpanBetween, sumIncrease } from '../history/page-span.ts';
 import { getPast } from '../history/past/past.ts';
 import { hasResponded } from '../sample/access.ts';
 import { hasAlarm, listActiveAlarms } from '../sample/alarms.ts';
+import { handledCallsFamily, rejectedWritesFilter } from '../sample/client-errors.ts';
 import { findHighestStatus } from '../sample/raft-status.ts';
 import type { ClusterSample } from '../sample/sample.ts';
 import {
@@ -16,6 +18,7 @@ import {
   type WritesSample,
   weighWrites,
 } from '../sample/writes-sample.ts';
+import { getMaxRevision } from './revision.ts';
 import {
   describeWriteTarget,
   type KeyRates,
@@ -49,7 +52,34 @@ function measureWrites(moment: Moment, seconds: number): WritesView | undefined 
   const periods = moments[0]?.sampleNumber === 0 ? (getPast(moment)?.facts.wal?.writers ?? []) : [];
   const read = periods.filter((period) => (moment.at - period.at) / 1000 + period.seconds / 2 <= seconds);
   const { unread, ...rates } = sumWrites([...read, ...counted.flatMap(({ writes }) => writes ?? [])]);
-  return { memberId: sample.writes.memberId, ...rates, problem: findWalProblem(sample, samples, unread) };
+  const rejection = describeRejection(moment, seconds, rates.total.writesPerSecond);
+  const problem = sample.writes.problem ?? rejection ?? findWalProblem(sample, samples, unread);
+  const isRejected = rejection !== undefined || hasAlarm(sample) || undefined;
+  return { memberId: sample.writes.memberId, ...rates, isRejected, problem };
+}
+
+/** A healthy cluster rejects fewer, such as writes with an expired lease. */
+const minRejectedShare = 0.2;
+
+/** The WAL holds proposals, and etcd checks users and leases only when it applies them. */
+function describeRejection(moment: Moment, seconds: number, writesPerSecond: number): string | undefined {
+  const { sample } = moment;
+  // NOSPACE rejects writes before they are proposed, but CORRUPT only afterwards.
+  if (listActiveAlarms(sample).some(({ type }) => type === 'CORRUPT'))
+    return 'these are only attempts: etcd rejects all writes while the CORRUPT alarm is active';
+  const from = moment.since(seconds);
+  const [first, last] = [getMaxRevision(from.sample), getMaxRevision(sample)];
+  if (first === undefined || last === undefined || last < first) return undefined;
+  const unapplied = writesPerSecond - Number(last - first) / moment.secondsSince(from);
+  // A transaction can have several writes and one revision, so the response codes must confirm the difference.
+  if (!(unapplied > minRejectedShare * writesPerSecond)) return undefined;
+  const refused = sumBy(sample.members, ({ id }) => {
+    const span = getPageSpanBetween(from, moment, id);
+    return span?.seconds ? sumIncrease(span, handledCallsFamily, rejectedWritesFilter) / span.seconds : 0;
+  });
+  const share = Math.min(unapplied, refused) / writesPerSecond;
+  if (share <= minRejectedShare) return undefined;
+  return `these are attempts: etcd rejects ${last === first ? 'all' : `at least ${formatRatio(share)}`} of them`;
 }
 
 /** A WAL that fell an interval behind gets the entries that it missed in a burst. They are not new writes. */
@@ -69,10 +99,6 @@ const maxWalLagEntries = 1000;
 
 function findWalProblem(sample: ClusterSample, samples: readonly ClusterSample[], unread: number): string | undefined {
   const { writes } = sample;
-  if (writes?.problem !== undefined) return writes.problem;
-  // The WAL holds proposals. NOSPACE rejects writes before they are proposed, but CORRUPT only afterwards.
-  if (listActiveAlarms(sample).some(({ type }) => type === 'CORRUPT'))
-    return 'these are only attempts: etcd rejects all writes while the CORRUPT alarm is active';
   const lag = getMaxRaftIndex(sample) - (writes?.index ?? getMaxRaftIndex(sample));
   if (lag > maxWalLagEntries) return `the local WAL lags the cluster by ${lag} entries`;
   // A member that responds could just be pausing, so its WAL must be stalled for the whole window.
@@ -223,11 +249,9 @@ const minWriterWeight = 10;
 
 /** Returns the writer that dominates by writes or bytes, or undefined if none does or the load is low. */
 export function findMainWriter(moment: Moment): WriterView | undefined {
-  // During an alarm, the WAL shows attempts, which etcd rejects.
-  if (hasAlarm(moment.sample)) return undefined;
   const writes = deriveRecentWrites(moment);
   const [first] = writes?.writers ?? [];
-  if (writes === undefined || first === undefined) return undefined;
+  if (writes === undefined || first === undefined || writes.isRejected) return undefined;
   if (weighWrites(first.writesPerSecond, first.bytesPerSecond) < minWriterWeight) return undefined;
   const byteShare = first.bytesPerSecond / Math.max(1, writes.total.bytesPerSecond);
   return Math.max(first.share, byteShare) >= minWriterShare ? first : undefined;

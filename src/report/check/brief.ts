@@ -270,12 +270,12 @@ function describeLargeReads({ members }: ClusterView, { source }: Diagnosis): st
 const minWritesPerSecond = 10;
 
 /** For example, "52/s writes, 95% of them configmaps in ci by label-sync". Returns undefined for an idle cluster. */
-function describeMainWriter({ writes, alarms }: ClusterView): string | undefined {
+function describeMainWriter({ writes }: ClusterView): string | undefined {
   const [first] = writes?.writers ?? [];
   if (writes === undefined || first === undefined) return undefined;
   const { writesPerSecond } = writes.total;
   if (writesPerSecond < minWritesPerSecond) return undefined;
   const author = first.writer === undefined ? '' : ` by ${first.writer}`;
-  const noun = alarms.length > 0 ? 'attempted writes' : 'writes';
+  const noun = writes.isRejected ? 'attempted writes' : 'writes';
   return `${formatPerSecond(writesPerSecond)} ${noun}, ${formatRatio(first.share)} of them ${describeWriteTarget(first)}${author}`;
 }

@@ -110,8 +110,9 @@ function selectTitle(context: PaneContext, count: number): Span[] {
   if (writes === undefined || writes.seconds === 0) return title;
   const window = state.windowSeconds > defaultWindowSeconds ? ` over ${formatElapsed(state.windowSeconds)}` : '';
   const rate = formatPerSecond(writes.total.writesPerSecond);
-  // The WAL holds proposals, including those that etcd then rejects.
-  if (diagnosis.badge.label === 'NO WRITES') return withDetail(`${rate} attempted${window}`, `${rate} attempted`);
+  // Without quorum, the WAL also has proposals that are never committed.
+  if (writes.isRejected || diagnosis.badge.label === 'NO WRITES')
+    return withDetail(`${rate} attempted${window}`, `${rate} attempted`);
   return withDetail(`${rate}, ${formatBytes(writes.total.bytesPerSecond * 60)}/min${window}`, rate + window);
 }
 

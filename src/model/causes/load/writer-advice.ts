@@ -87,13 +87,11 @@ function describeMainWriter({ moment }: CauseContext, resource?: string): string
   const totalRate = growers.reduce((sum, { bytesPerSecond }) => sum + bytesPerSecond, writes.others.bytesPerSecond);
   const share = first.bytesPerSecond / totalRate;
   if (share < minWriterShare || first.resource !== (resource ?? first.resource)) return undefined;
-  // The WAL also contains the writes that etcd rejects because of an alarm.
-  const isAttempted = hasAlarm(moment.sample);
   const target = describeWriteTarget(first);
-  const rate = `${formatBytes(first.bytesPerSecond * 60)}/min${isAttempted ? ', including rejected writes' : ''}`;
+  const rate = `${formatBytes(first.bytesPerSecond * 60)}/min${writes.isRejected ? ', including rejected writes' : ''}`;
   const amount = `${formatRatio(share)} of the bytes in the last ${formatDuration(writes.seconds)}`;
   if (first.writer === undefined) return `${target} received ${amount} (${rate})`;
-  return `${first.writer} ${isAttempted ? 'sent' : 'wrote'} ${amount}: ${target} (${rate})`;
+  return `${first.writer} ${writes.isRejected ? 'sent' : 'wrote'} ${amount}: ${target} (${rate})`;
 }
 
 type Steps = readonly Optional<Detailed<Step>>[];
