@@ -44,6 +44,8 @@ export type Diagnosis = {
   /** `why` is the evidence, `do` the advice and `dont` the action to avoid, named as in the JSON output. */
   readonly why: readonly string[];
   readonly do: readonly Step[];
+  /** All steps, including those of `do`. */
+  readonly next?: readonly Step[] | undefined;
   /** The shell command that exports the variables that the steps need. */
   readonly exports?: string | undefined;
   readonly dont?: string | undefined;
@@ -186,13 +188,13 @@ function diagnoseProblems(view: ClusterView, state: StateDefinition, notes: read
   const isMinor = ({ severity, isSymptom }: Problem) =>
     severity === 'info' || (severity === 'warning' && isSymptom && !first.isSymptom);
   const others = problems.filter((other) => other !== first && !down.includes(other) && !isMinor(other));
-  const { why, do: steps, exports, chart, subject, source, headline, brief, short } = first;
+  const { why, do: steps, next, exports, chart, subject, source, headline, brief, short } = first;
   const dont = first.dont ?? reboot?.dont;
-  const diagnosis = { badge, effect, why, do: steps, exports, dont, chart, subject, source, others, notes };
+  const diagnosis = { badge, effect, why, do: steps, next, exports, dont, chart, subject, source, others, notes };
   const names = joinNames(down.map((other) => findLabelById(view.members, other.subject)).sort(compareNames));
   const heading = down.length < 2 ? { headline, brief, short } : { headline: `${names} are unreachable.` };
   if (reboot && !first.isPlanned && (first.explainsState || !state.outage))
-    return { ...diagnosis, ...addReboot({ ...first, brief: undefined, ...heading }, reboot.source.subjectName) };
+    return { ...diagnosis, ...addReboot({ ...first, brief: undefined, ...heading }, reboot.subjectName) };
   if (!state.isGeneric && !first.explainsState) return { ...diagnosis, headline: state.headline(view) };
   return { ...diagnosis, ...heading };
 }

@@ -1,6 +1,6 @@
 import { formatDuration } from '../../util/format.ts';
 import { capitalize } from '../../util/strings.ts';
-import { findCause, findCauseDefinition, formatCauseTitle } from '../causes/causes.ts';
+import { findCause, findCauseDefinition, formatCauseTitle, isRestatedBy } from '../causes/causes.ts';
 import { compareRanks, type Rank, rankCause } from '../causes/ranking.ts';
 import { findCheck } from '../checks/custom-thresholds.ts';
 import { listPlannedAbsences } from '../checks/host/nodes.ts';
@@ -11,7 +11,14 @@ import { isPresent } from '../core/step.ts';
 import type { ClusterStateId, ProblemTraits } from '../core/traits.ts';
 import type { AnyMetricId } from '../metrics/custom-metrics.ts';
 import { isSymptom } from '../view/after-effects.ts';
-import { type AnyChart, type Cause, type CauseId, getShownSeverity, listUnexplained } from '../view/cause.ts';
+import {
+  type AnyChart,
+  type Cause,
+  type CauseId,
+  type Confidence,
+  getShownSeverity,
+  listUnexplained,
+} from '../view/cause.ts';
 import type { Finding } from '../view/finding.ts';
 import { countsTowardsQuorum, isVoter } from '../view/quorum.ts';
 import type { TimelineEntry } from '../view/timeline-entry.ts';
@@ -19,11 +26,22 @@ import type { ClusterView } from '../view/view.ts';
 import { isStanding } from './standing.ts';
 import { findClusterState } from './states.ts';
 
-/** A cause, or a finding that no cause explains, prepared for display. */
-export type Problem = Pick<Cause, 'headline' | 'brief' | 'effect' | 'why' | 'do' | 'exports' | 'dont' | 'subject'> &
+/** A cause or a finding, prepared for display. It is all that an output needs to explain either. */
+export type Problem = Pick<
+  Cause,
+  'headline' | 'brief' | 'effect' | 'why' | 'do' | 'exports' | 'dont' | 'subject' | 'subjectName' | 'next' | 'displaced'
+> &
   Rank & {
     readonly id: CauseId | CheckId;
     readonly source: Cause | Finding;
+    /** The full form of `why`, as `next` is that of `do`. */
+    readonly evidence: readonly string[];
+    /** How certain a cause is. A finding is measured, and has a `basis` instead. */
+    readonly certainty?: Confidence | undefined;
+    /** What the threshold or the rule of a finding rests on. */
+    readonly basis?: string | undefined;
+    /** The findings that a cause restates. */
+    readonly restates: readonly Finding[];
     readonly chart: AnyChart;
     readonly diagnostic: DiagnosticId | undefined;
     readonly isAbsence: boolean | undefined;
@@ -31,25 +49,19 @@ export type Problem = Pick<Cause, 'headline' | 'brief' | 'effect' | 'why' | 'do'
     readonly short: string;
   };
 
-/** Returns the problems in the order of `compareRanks`. Pending ones are left out. */
+export const toProblem = (source: Cause | Finding, view: ClusterView): Problem =>
+  'cause' in source ? fromCause(source) : fromFinding(source, view);
+
+/** Returns the causes and the unexplained findings in the order of `compareRanks`. Pending ones are left out. */
 export function rankProblems(view: ClusterView, state: ClusterStateId | undefined): readonly Problem[] {
   const unexplained = listUnexplained(view.findings, view.causes);
   // Beside a known reason in the log, every cause that is not certain ranks as a guess.
   const hasLoggedReason = unexplained.some(({ isDirectEvidence }) => isDirectEvidence);
-  const causes = view.causes.map((cause) => ({
-    ...cause,
-    ...withDiagnostic(cause),
-    isAbsence: findCauseDefinition(cause)?.reportsDowntime,
-    ...rankCause(cause.cause, { ...cause, severity: getShownSeverity(cause) }),
-    ...(hasLoggedReason && cause.confidence === 'medium' && { confidence: 'low' as const }),
-    id: cause.cause,
-    source: cause,
-    short: formatShortTitle(cause, formatCauseTitle(cause)),
-  }));
-  const findings = unexplained.map((finding) => toProblem(finding, view));
-  const problems = [...causes, ...findings]
+  const problems = [...view.causes, ...unexplained]
+    .map((source) => toProblem(source, view))
     .map((problem) => ({
       ...problem,
+      ...(hasLoggedReason && problem.certainty === 'medium' && { confidence: 'low' as const }),
       isStanding: isStanding(problem.source),
       explainsState: state !== undefined && explainsState(problem.source, state, view),
     }))
@@ -86,13 +98,32 @@ function explainsState(problem: Cause | Finding, state: ClusterStateId, view: Cl
   return hasState(findCauseDefinition(problem)) || findings.some(({ check }) => hasState(findCheck(check)));
 }
 
-function toProblem(finding: Finding, { members, alertDelays }: ClusterView): Problem {
-  const { check, severity, subject, subjectName, text, remedy } = finding;
-  const delay = alertDelays?.[check];
+const fromCause = (cause: Cause): Problem => ({
+  ...cause,
+  ...withDiagnostic(cause),
+  ...rankCause(cause.cause, { ...cause, severity: getShownSeverity(cause) }),
+  id: cause.cause,
+  source: cause,
+  evidence: [...cause.evidence, cause.against].filter(isPresent),
+  certainty: cause.confidence,
+  restates: cause.explains.filter(({ check }) => isRestatedBy(cause, check)),
+  isAbsence: findCauseDefinition(cause)?.reportsDowntime,
+  short: formatShortTitle(cause, formatCauseTitle(cause)),
+});
+
+function fromFinding(finding: Finding, view: ClusterView): Problem {
+  const { check, severity, subject, subjectName, text, remedy, unexplained } = finding;
+  const delay = view.alertDelays?.[check];
   const traits = findCheck(check);
-  const names = members.map(({ label }) => label);
+  const names = view.members.map(({ label }) => label);
   const addSubject = (message: string) =>
     subject === 'cluster' ? capitalize(message, names) : `${subjectName}: ${message}`;
+  const evidence = [
+    ...(finding.evidence ?? []),
+    ...(unexplained?.evidence ?? []),
+    ...(delay ? [describeAlertDelay(delay)] : []),
+  ];
+  const steps = [unexplained?.step, remedy !== '' && remedy].filter(isPresent);
   return {
     diagnostic: traits?.diagnostic,
     isAbsence: traits?.reportsDowntime,
@@ -104,16 +135,17 @@ function toProblem(finding: Finding, { members, alertDelays }: ClusterView): Pro
     id: check,
     source: finding,
     subject,
+    subjectName,
     headline: `${trimPeriod(addSubject(text))}.`,
     brief: finding.shorter?.slice(0, 1).map(addSubject)[0],
     short: formatShortTitle(finding, traits?.title ?? check),
     effect: traits?.effect,
-    why: [
-      ...(finding.evidence ?? []),
-      ...(finding.unexplained?.evidence ?? []),
-      ...(delay ? [describeAlertDelay(delay)] : []),
-    ],
-    do: [finding.unexplained?.step, remedy !== '' && remedy].filter(isPresent),
+    why: evidence,
+    evidence,
+    do: steps,
+    next: steps,
+    basis: finding.source,
+    restates: [],
     chart: isThresholdId(check) ? (getThresholdMetric(check) as AnyMetricId) : (traits?.chart ?? 'load'),
   };
 }

@@ -61,12 +61,11 @@ const formatExitCode = (view: ClusterView, options: ReportOptions): string =>
 /** Says why each problem ranks below the one before it, and which possible causes were dropped. */
 function explainRanking(view: ClusterView): readonly string[] {
   const problems = rankProblems(view, findClusterState(view)?.id);
-  const name = ({ id, subject, source }: Problem) =>
-    `[${id}]${subject === 'cluster' ? '' : ` on ${source.subjectName}`}`;
+  const name = ({ id, subject, subjectName }: Problem) => `[${id}]${subject === 'cluster' ? '' : ` on ${subjectName}`}`;
   return problems.flatMap((problem, index) => {
     const above = problems[index - 1];
     const reason = above && findDecidingCriterion(above, problem)?.text;
-    const displaced = new Set('cause' in problem.source ? problem.source.displaced : []);
+    const displaced = new Set(problem.displaced);
     return [
       above && `${name(problem)} ${reason ? `${reason}, so it ranks below` : 'has the same rank as'} ${name(above)}.`,
       ...[...displaced].map((id) => `${name(problem)} displaced [${id}], whose findings it explains.`),

@@ -15,11 +15,10 @@ export type NumberedAdvice = {
   readonly last: number;
 };
 
-export function numberAdvice({ do: advice, exports, source }: Diagnosis): NumberedAdvice {
+export function numberAdvice({ do: advice, exports, next = [] }: Diagnosis): NumberedAdvice {
   const immediate = insertExportsStep(advice, exports).steps.map(toShortStep);
   const known = new Set(advice.map(formatStep));
-  const all = source !== undefined && 'cause' in source ? source.next : [];
-  const further = all.filter((step) => !known.has(formatStep(step)) && !isManual(step));
+  const further = next.filter((step) => !known.has(formatStep(step)) && !isManual(step));
   const steps = [...immediate, ...further];
   const parts = numberSteps(steps.map((step) => mapStep(step, clean, clean)));
   return { steps, parts, lastImmediate: parts[immediate.length - 1]?.number ?? 0, last: parts.at(-1)?.number ?? 0 };

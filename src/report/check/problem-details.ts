@@ -1,12 +1,10 @@
 import { getAlertDelay } from '../../model/alerts/alert-delay.ts';
-import { formatCauseTitle, isRestatedBy } from '../../model/causes/causes.ts';
 import { findCheck } from '../../model/checks/custom-thresholds.ts';
 import { trimPeriod } from '../../model/core/message.ts';
 import { type Severity, severityLabels } from '../../model/core/severity.ts';
 import { formatStep, isPresent, type Optional, type Step } from '../../model/core/step.ts';
-import { describeAlertDelay } from '../../model/summary/problems.ts';
+import { describeAlertDelay, type Problem, toProblem } from '../../model/summary/problems.ts';
 import { findClusterState } from '../../model/summary/states.ts';
-import { type Cause, getShownSeverity } from '../../model/view/cause.ts';
 import type { Finding } from '../../model/view/finding.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { wrapLabeled, wrapParagraph, wrapSteps } from '../text-layout.ts';
@@ -33,9 +31,11 @@ export function formatProblemDetails(view: ClusterView, brief: Brief, verbose: b
   const context = { view, brief, verbose, printed: brief.sentences.map(toKey), printedSteps: new Set<string>() };
   const { source } = brief.diagnosis;
   // The main cause comes first, so that its steps follow those of the brief report.
-  const causes = view.causes.toSorted((a, b) => Number(b === source) - Number(a === source));
+  const causes = view.causes
+    .toSorted((a, b) => Number(b === source) - Number(a === source))
+    .map((one) => toProblem(one, view));
   // The brief report has a note about the usual latency.
-  const isNew = (finding: Finding) => !finding.isUsual && !causes.some((cause) => isEvidenceOf(cause, finding));
+  const isNew = (finding: Finding) => !finding.isUsual && !causes.some(({ restates }) => restates.includes(finding));
   const findings = view.findings.filter((finding) => verbose || isNew(finding));
   return {
     causes: causes.map((cause) => formatCause(cause, context)).join(''),
@@ -46,10 +46,6 @@ export function formatProblemDetails(view: ClusterView, brief: Brief, verbose: b
     advisories: formatFindings(findings.filter(isInfoAdvisory), context),
   };
 }
-
-/** For these findings, ids are enough. */
-const isEvidenceOf = (cause: Cause, finding: Finding): boolean =>
-  cause.explains.includes(finding) && isRestatedBy(cause, finding.check);
 
 /** The impact line of the brief report already says that one more failure stops writes. */
 const isStatedAsImpact = ({ check }: Finding, view: ClusterView): boolean =>
@@ -68,11 +64,6 @@ function takeNew(texts: readonly Optional<string>[], { printed }: Pick<DetailsCo
   });
 }
 
-/** Evidence often omits its subject, so the same words under another problem are another fact. */
-function takeNewEvidence(texts: readonly Optional<string>[], isMain: boolean, context: DetailsContext): string[] {
-  return takeNew(texts, isMain ? context : { printed: [] });
-}
-
 /** Omits a list of steps only as a whole, because a step can depend on those before it. */
 function formatNewSteps(steps: readonly Step[], { printedSteps }: DetailsContext): string {
   const key = steps.map(formatStep).join('\n');
@@ -88,28 +79,37 @@ function formatRemainingSteps(steps: readonly Step[], { brief: { advice, lastSte
   return remaining + wrapManualAdvice(advice, toLabel(remaining === '' ? 'do' : ''));
 }
 
-function formatCause(cause: Cause, context: DetailsContext): string {
-  const { diagnosis } = context.brief;
-  const isMain = cause === diagnosis.source;
-  const title = `${cause.subject === 'cluster' ? '' : `${cause.subjectName}: `}${formatCauseTitle(cause)}`;
-  const [headline] = takeNew([cause.headline], context);
-  // The brief report has the impact on the whole cluster, which a lesser cause's effect could contradict.
-  const effect = diagnosis.badge.color === 'red' && !isMain ? [] : takeNew([cause.effect], context);
-  const heading = headline === undefined ? title : trimPeriod([headline, ...effect].join(' '));
-  const checks = new Set(cause.explains.filter((finding) => isEvidenceOf(cause, finding)).map(({ check }) => check));
-  const evidence = [
-    ...(headline === undefined ? effect : []),
-    ...takeNewEvidence([...cause.evidence, cause.against], isMain, context),
-  ];
+/** The evidence, the steps and the warning of a problem, without what the report has already said about it. */
+function formatBody({ source, evidence, next, dont }: Problem, hasSteps: boolean, context: DetailsContext): string {
+  const isMain = source === context.brief.diagnosis.source;
+  // Evidence often omits its subject, so the same words under another problem are another fact.
+  const why = isMain
+    ? takeNew([...context.brief.diagnosis.why, ...evidence], context)
+    : takeNew(evidence, { printed: [] });
   return [
-    wrapParagraph(
-      `${heading} [${cause.cause}, ${cause.confidence} confidence]`,
-      formatSeverity(getShownSeverity(cause)),
+    wrapLabeled(why, toLabel('why')),
+    isMain ? formatRemainingSteps(next, context) : hasSteps ? formatNewSteps(next, context) : '',
+    wrapLabeled(takeNew([dont], context), toLabel("don't")),
+  ].join('');
+}
+
+function formatCause(problem: Problem, context: DetailsContext): string {
+  const { diagnosis } = context.brief;
+  const { id, source, short, severity, certainty, restates } = problem;
+  const [headline] = takeNew([problem.headline], context);
+  // The brief report has the impact on the whole cluster, which a lesser cause's effect could contradict.
+  const effect =
+    diagnosis.badge.color === 'red' && source !== diagnosis.source ? [] : takeNew([problem.effect], context);
+  const heading = headline === undefined ? short : trimPeriod([headline, ...effect].join(' '));
+  const checks = [...new Set(restates.map(({ check }) => check))];
+  return [
+    wrapParagraph(`${heading} [${id}, ${certainty} confidence]`, formatSeverity(severity)),
+    context.verbose || checks.length === 0 ? '' : wrapParagraph(`[${checks.join('] [')}]`, toLabel('check')),
+    formatBody(
+      headline === undefined ? { ...problem, evidence: [...effect, ...problem.evidence] } : problem,
+      true,
+      context,
     ),
-    context.verbose || checks.size === 0 ? '' : wrapParagraph(`[${[...checks].join('] [')}]`, toLabel('check')),
-    wrapLabeled(evidence, toLabel('why')),
-    isMain ? formatRemainingSteps(cause.next, context) : formatNewSteps(cause.next, context),
-    wrapLabeled(takeNew([cause.dont], context), toLabel("don't")),
   ].join('');
 }
 
@@ -123,28 +123,22 @@ function formatFindings(findings: readonly Finding[], context: DetailsContext): 
 
 function formatFindingGroup(group: readonly Finding[], next: Finding | undefined, context: DetailsContext): string {
   const { view, brief, verbose, printed } = context;
-  const [first] = group;
+  const first = group.find((finding) => finding === brief.diagnosis.source) ?? group[0];
   if (first === undefined) return '';
-  const isMain = group.some((finding) => finding === brief.diagnosis.source);
-  const subject = first.subject === 'cluster' ? '' : `${first.subjectName}: `;
-  const isPrinted =
-    isStatedAsImpact(first, view) || printed.some((other) => other.includes(toKey(subject + first.text)));
-  const text = isPrinted ? (findCheck(first.check)?.title ?? first.check) : first.text;
-  const names = isPrinted && subject === '' ? '' : `${group.map(({ subjectName }) => subjectName).join(', ')}: `;
-  const delay = isMain ? undefined : getAlertDelay(first, view);
-  const evidence = isMain ? brief.diagnosis.why : (first.unexplained?.evidence ?? []);
-  const steps = [first.unexplained?.step, first.remedy !== '' && first.remedy].filter(isPresent);
-  const hasOwnSteps = !view.causes.some((cause) => cause.explains.includes(first)) && !isSetupAdvice(first, context);
-  const hasSource = verbose && first.source !== '' && !(next?.check === first.check && next.source === first.source);
+  const problem = toProblem(first, view);
+  const { id, severity, headline, basis = '' } = problem;
+  const isPrinted = isStatedAsImpact(first, view) || printed.some((other) => other.includes(toKey(headline)));
+  const text = isPrinted ? (findCheck(first.check)?.title ?? id) : first.text;
+  const names =
+    isPrinted && first.subject === 'cluster' ? '' : `${group.map(({ subjectName }) => subjectName).join(', ')}: `;
+  // Its cause has the evidence and the steps.
+  const isExplained = view.causes.some(({ explains }) => explains.includes(first));
+  const delay = isExplained && getAlertDelay(first, view);
+  const hasBasis = verbose && basis !== '' && !(next?.check === id && next.source === basis);
   return [
-    wrapParagraph(
-      `${names}${text}${delay ? `; ${describeAlertDelay(delay)}` : ''} [${first.check}]`,
-      formatSeverity(first.severity),
-    ),
-    wrapLabeled(takeNewEvidence(evidence, isMain, context), toLabel('why')),
-    isMain ? formatRemainingSteps(steps, context) : '',
-    hasOwnSteps ? formatNewSteps(steps, context) : '',
-    hasSource ? wrapParagraph(first.source, `${indent}source: `) : '',
+    wrapParagraph(`${names}${text}${delay ? `; ${describeAlertDelay(delay)}` : ''} [${id}]`, formatSeverity(severity)),
+    isExplained ? '' : formatBody(problem, !isSetupAdvice(first, context), context),
+    hasBasis ? wrapParagraph(basis, `${indent}source: `) : '',
   ].join('');
 }
 

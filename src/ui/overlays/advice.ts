@@ -1,8 +1,7 @@
 import type { UnknownValue } from '../../model/core/reading.ts';
 import { compareSeverity } from '../../model/core/severity.ts';
 import { metricIds, metricRegistry } from '../../model/metrics/registry.ts';
-import type { Cause } from '../../model/view/cause.ts';
-import type { Finding } from '../../model/view/finding.ts';
+import { type Problem, toProblem } from '../../model/summary/problems.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { joinLabelsWithCommas } from '../../util/format.ts';
 import type { Line, PaneContext, Tone } from '../pane.ts';
@@ -14,16 +13,18 @@ import { drawPage, type OverlayProps } from './page.ts';
 
 /** Draws every problem, worst first, with all evidence and steps. The commands here need no exported variables. */
 export function drawFullAdvice(props: OverlayProps): Line[] {
-  const { view, columns, state, display } = props;
+  const { view, diagnosis, columns, state, display } = props;
   const unexplained = view.findings.filter(
     (finding) =>
       !view.causes.some(
         ({ explains, severity }) => explains.includes(finding) && compareSeverity(severity, finding.severity) <= 0,
       ),
   );
+  const problems = [...view.causes, ...unexplained].map((source) => toProblem(source, view));
   const lines = [
-    ...view.causes.flatMap((cause) => drawCause(cause, props)),
-    ...unexplained.flatMap((finding) => drawFinding(finding, props)),
+    // A state without a problem, such as a partial view, has steps of its own.
+    ...(diagnosis.source === undefined ? drawSteps(diagnosis.do, formatLabel('do'), props) : []),
+    ...problems.flatMap((problem) => drawProblem(problem, props)),
     ...drawExports(props),
     ...describeUnmeasured(view).flatMap((text) => drawItem('', text, props, 'dim')),
   ];
@@ -40,33 +41,20 @@ function drawExports({ view, columns, display }: PaneContext): Line[] {
   return [...drawSteps([{ where, command: exports }], formatLabel(''), { columns, display }), row(columns, [])];
 }
 
-function drawCause(cause: Cause, props: PaneContext): Line[] {
-  const { columns } = props;
-  const confidenceNote = cause.confidence === 'high' ? '' : ` (${cause.confidence} confidence)`;
+function drawProblem(problem: Problem, props: PaneContext): Line[] {
+  const { columns, display } = props;
+  const { severity, headline, certainty = 'high', effect = '', evidence, next, dont = '', basis = '' } = problem;
+  const marker = drawMarker(severityToMarker(severity), severity === 'info' ? 'plain' : severity, display);
+  const heading = certainty === 'high' ? headline : `${headline} (${certainty} confidence)`;
   return [
-    drawHeadline(cause, `${cause.headline}${confidenceNote}`, props),
-    ...drawItem('', cause.effect ?? '', props),
-    ...cause.evidence.flatMap((text, index) => drawItem(index === 0 ? 'why' : '', text, props, 'dim')),
-    ...drawItem('', cause.against ?? '', props, 'dim'),
-    ...drawSteps(cause.next, formatLabel('do'), props),
-    ...drawItem("don't", cause.dont ?? '', props),
+    ...drawText(sanitize(heading, display), columns, 'bold', [marker]),
+    ...drawItem('', effect, props),
+    ...evidence.flatMap((text, index) => drawItem(index === 0 ? 'why' : '', text, props, 'dim')),
+    ...drawSteps(next, formatLabel('do'), props),
+    ...drawItem("don't", dont, props),
+    ...drawItem('by', basis, props, 'dim'),
     row(columns, []),
   ];
-}
-
-function drawFinding(finding: Finding, props: PaneContext): Line[] {
-  const name = finding.subject === 'cluster' ? '' : `${finding.subjectName}: `;
-  return [
-    drawHeadline(finding, `${name}${finding.text}`, props),
-    ...(finding.remedy === '' ? [] : drawSteps([finding.remedy], formatLabel('do'), props)),
-    ...drawItem('by', finding.source, props, 'dim'),
-    row(props.columns, []),
-  ];
-}
-
-function drawHeadline({ severity }: Pick<Finding, 'severity'>, text: string, { columns, display }: PaneContext): Line {
-  const tone = severity === 'info' ? 'plain' : severity;
-  return row(columns, [drawMarker(severityToMarker(severity), tone, display), span(sanitize(text, display), 'bold')]);
 }
 
 const drawItem = (label: string, text: string, { columns, display }: PaneContext, tone: Tone = 'plain'): Line[] =>

@@ -34,7 +34,7 @@ export function selectAdvice({ diagnosis, canAct = false }: PaneContext): Advice
   const { why, do: steps, exports, dont, others } = diagnosis;
   // A standing condition already has its row among the alerts.
   const current = others.filter(({ isStanding }) => !isStanding);
-  const otherCauses = current.flatMap(({ headline, source }) => ('cause' in source ? headline : []));
+  const otherCauses = current.flatMap(({ headline, certainty }) => (certainty ? headline : []));
   return { why, do: steps, exports, dont, others: current.map(({ headline }) => headline), otherCauses, canAct };
 }
 
