@@ -143,7 +143,8 @@ function concludeBackup(evidence: BackupEvidence, location: EtcdLocation): Concl
       ...describeRecords(evidence),
       settings && describeSettings(settings),
       `Searched: ${directories.join(', ') || 'nothing'}${uncheckedCount > 0 ? `; not shown: ${uncheckedCount} older` : ''}.`,
-      ...buildNextSteps(location, view),
+      ...(intact && at < intact.changedAt + justTakenMs ? [] : adviseSnapshot(location, evidence)),
+      'Test a restore on another host regularly. Nothing else proves that a backup works.',
     ],
     data: {
       directories,
@@ -218,15 +219,22 @@ function describeSettings({ schedule, kept, bucket }: BackupSettings): string {
     : `Snapshots are scheduled at ${schedule} (cron), and ${kept} are retained. ${s3}.`;
 }
 
-function buildNextSteps({ distribution, dataDir }: EtcdLocation, view: ClusterView | undefined): Step[] {
+/** A newer snapshot would add little. */
+const justTakenMs = 600_000;
+
+/** The command writes to the working directory, which is not searched. */
+function adviseSnapshot(
+  { distribution, dataDir }: EtcdLocation,
+  { view, directories }: BackupEvidence,
+): readonly Step[] {
   const member = view?.members.find(({ access }) => access === 'full' || access === 'api-only');
-  const steps =
-    view === undefined || member === undefined
-      ? [
-          `etcdoc cannot reach any member's API, so it cannot take a snapshot. If etcd is down, copy ${dataDir ?? 'the data directory of each member'} before you change anything.`,
-        ]
-      : addManualSteps([prefixStep('Take one now', createCommands(distribution, {}, view).snapshot(member))]);
-  return [...steps, 'Test a restore on another host regularly. Nothing else proves that a backup works.'];
+  if (view === undefined || member === undefined)
+    return [
+      `etcdoc cannot reach any member's API, so it cannot take a snapshot. If etcd is down, copy ${dataDir ?? 'the data directory of each member'} before you change anything.`,
+    ];
+  const directory = directories.find((path) => path.endsWith('/var/backups')) ?? directories[0];
+  const goal = `Take one now${directory ? `, and move it to ${directory} so that this check finds it` : ''}`;
+  return addManualSteps([prefixStep(goal, createCommands(distribution, {}, view).snapshot(member))]);
 }
 
 function toSnapshotData(snapshot: CheckedSnapshot, at: number) {

@@ -8,7 +8,6 @@ import { canBeDefragmenting, describeDefragDuration } from '../view/defrag-estim
 import { isUnavailable } from '../view/member-state.ts';
 import { countToleratedFailures, listUnavailableVoters } from '../view/quorum.ts';
 import {
-  autoCompactionFlags,
   findQuotaMismatch,
   hasFailedRescue,
   isBeyondRescue,
@@ -16,6 +15,7 @@ import {
   quotaFullRatio,
   wasNeverCompacted,
 } from '../view/quota.ts';
+import { adviseAutoCompaction } from '../view/settings.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { type DefragRequest, planDefragmentation } from './defrag.ts';
 import { type ActionPlan, isPlan, type NamedMember, type NoPlan, refuseAction, skipAction } from './plan.ts';
@@ -102,7 +102,7 @@ const staleCompactionSeconds = 2 * 3600;
 
 /** `view` is from before the rescue. An interrupted rescue has compacted, so its rerun cannot be certain. */
 function adviseAgainstRefill(view: ClusterView): string | undefined {
-  const remedy = `Start etcd with ${autoCompactionFlags}, or on Kubernetes check --etcd-compaction-interval of the API servers`;
+  const remedy = adviseAutoCompaction(view.members);
   if (wasNeverCompacted(view)) return `nothing had ever compacted the database, so it will fill again. ${remedy}`;
   const { members, revision, compactRevision } = view;
   const ages = members.flatMap(({ readings }) => readings.secondsSinceCompaction.value ?? []);

@@ -119,5 +119,3 @@ export function suggestQuota({ readings }: MemberView): number | undefined {
 /** Whether no compaction has ever dropped an old revision. The number of keys proves that a page was read. */
 export const wasNeverCompacted = ({ members, compactRevision }: Revisions): boolean =>
   !compactRevision && members.some(({ readings }) => readings.keys.value !== undefined);
-
-export const autoCompactionFlags = '--auto-compaction-mode=periodic --auto-compaction-retention=1h';

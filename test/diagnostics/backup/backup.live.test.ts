@@ -70,7 +70,9 @@ describe('on an RKE2 host', () => {
     expect(fresh.notes).toContain(
       'Snapshots are scheduled at 0 */6 * * * (cron), and 5 are retained. S3 is configured, bucket safe.',
     );
-    expect(fresh.notes).toContain('Take one now: etcdoc snapshot backup.db');
+    expect(fresh.notes).toContainEqual(
+      expect.stringMatching(/^Take one now, and move it to \S+snapshots .*: etcdoc snapshot backup.db$/),
+    );
     expect(fresh.notes).toContain('by hand: rke2 etcd-snapshot save');
     expect(JSON.stringify(fresh)).not.toContain('hidden');
 

@@ -141,11 +141,12 @@ describe.each(['3.4', '3.5'] as const)('snapshots of etcd %s', (version) => {
   test('the suggested snapshot command works as printed', async () => {
     const { code, notes } = await diagnose();
     expect(code).toBe(1);
-    const step = notes.find((note: string) => note.startsWith('Take one now: ')) ?? '';
+    const step = notes.find((note: string) => note.startsWith(`Take one now, and move it to ${backups} `)) ?? '';
     const PATH = await installPrograms(clusters[0]?.directory ?? '', version);
-    const line = `cd ${backups}; ${step.slice('Take one now: '.length)}`;
+    const line = `cd ${backups}; ${step.replace(/^.*?: /, '')}`;
     expect(await runShellLine(line, { PATH })).toMatchObject({ code: 0 });
     expect(existsSync(join(backups, 'backup.db'))).toBe(true);
-    expect((await diagnose()).verdict).toBe('ok');
+    const after = await diagnose();
+    expect([after.verdict, after.notes.join().includes('Take one now')]).toEqual(['ok', false]);
   });
 });

@@ -4,6 +4,7 @@ import { type AddressProblem, findAddressProblem, nodeShellAdvice } from '../../
 import { getClientPort } from '../../commands/endpoint.ts';
 import { trimPeriod } from '../../core/message.ts';
 import { inEtcdArg, onHost } from '../../core/step.ts';
+import { adviseSetting } from '../../view/settings.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type CauseContext, type CauseDefinition, detail, type PossibleCause } from '../cause-definition.ts';
 import { getFindings, getPeerConnections } from '../evidence.ts';
@@ -57,9 +58,11 @@ function buildAdvice(problem: AddressProblem, members: readonly MemberView[]): A
     return {
       evidence: ['clients that use the member list connect to their own host', ...errors.map(detail)],
       steps: [
-        ...problem.members.map(
-          (member) => `Set --advertise-client-urls=${suggestUrl(member, members)} on ${member.label}`,
-        ),
+        ...problem.members.flatMap((member) => {
+          const url = suggestUrl(member, members);
+          const goal = { name: 'advertise-client-urls', isMet: (value: string) => value.includes(url) };
+          return adviseSetting([member], goal, () => `Set --${goal.name}=${url} on ${member.label}`);
+        }),
         `Add that address to --listen-client-urls ${inEtcdArg}, then restart the member`,
         unknown.length > 0 && 'Until then, pass one address per member with --endpoints',
       ],

@@ -10,6 +10,7 @@ import { canBeDefragmenting, describeDefragDuration } from '../../view/defrag-es
 import type { Finding } from '../../view/finding.ts';
 import { countToleratedFailures, listUnavailableVoters } from '../../view/quorum.ts';
 import { findQuotaMismatch, hasFailedRescue, isBeyondRescue, isFilledByKeys } from '../../view/quota.ts';
+import { adviseSetting, toQuotaGoal } from '../../view/settings.ts';
 import type { MemberView } from '../../view/view.ts';
 import { deriveRecentWrites } from '../../view/writes.ts';
 import { type CauseContext, type CauseDefinition, detail, type PossibleCause } from '../cause-definition.ts';
@@ -332,7 +333,9 @@ function explainSmallQuota({ view, commands }: CauseContext, support: readonly F
     ),
     steps: [
       down.length > 0 && `Bring ${joinLabels(down)} back first`,
-      disruptive(commands.setQuota('Raise the quota', members, largestBytes)),
+      ...adviseSetting(members, toQuotaGoal(largestBytes), (lacking) =>
+        commands.setQuota('Raise the quota', lacking, largestBytes),
+      ).map(disruptive),
       hasAlarm && commands.disarm('restores writes'),
     ],
   };

@@ -1,7 +1,8 @@
 import { formatDuration, plural } from '../../../util/format.ts';
 import { fragmentationThresholds } from '../../checks/storage/database-size.ts';
 import type { Step } from '../../core/step.ts';
-import { autoCompactionFlags, isFilledByKeys, wasNeverCompacted } from '../../view/quota.ts';
+import { isFilledByKeys, wasNeverCompacted } from '../../view/quota.ts';
+import { adviseAutoCompaction } from '../../view/settings.ts';
 import type { MemberView } from '../../view/view.ts';
 import type { CauseContext } from '../cause-definition.ts';
 import { hasKubernetesData, isMostlyLive } from '../load/writer-advice.ts';
@@ -56,4 +57,4 @@ export const adviseCompaction = (context: CauseContext): string =>
         'Make sure that a kube-apiserver reaches etcd and that its --etcd-compaction-interval is not 0',
         'kube-apiserver-arg',
       )
-    : `Start etcd with ${autoCompactionFlags}. On Kubernetes, check --etcd-compaction-interval of kube-apiserver instead`;
+    : adviseAutoCompaction(context.view.members);

@@ -5,6 +5,7 @@ import type { KeyspaceSample } from '../../sample/auto-diagnostics.ts';
 import { isAlarmActive } from '../../view/alarms.ts';
 import { listUnavailableVoters } from '../../view/quorum.ts';
 import { suggestQuota } from '../../view/quota.ts';
+import { adviseSetting, toQuotaGoal } from '../../view/settings.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type CauseContext, detail, type PossibleCause } from '../cause-definition.ts';
 
@@ -76,7 +77,7 @@ function adviseLargerQuota({ view, commands }: CauseContext, member: MemberView,
   // A learner with the old quota would raise the alarm again.
   const members = view.members.toSorted((a, b) => Number(a.role === 'leader') - Number(b.role === 'leader'));
   return [
-    disruptive(commands.setQuota(goal, members, bytes)),
+    ...adviseSetting(members, toQuotaGoal(bytes), (lacking) => commands.setQuota(goal, lacking, bytes)).map(disruptive),
     isAlarmActive(view, 'NOSPACE') && prefixStep('with the new quota, run', commands.disarm('restores writes'), ', '),
   ];
 }
