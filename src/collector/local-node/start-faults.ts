@@ -65,7 +65,14 @@ function findUnitFaults(context: StartContext): readonly StartFault[] {
   const { host, launch, process } = context;
   const { manifest, startingUnit } = getDistributionProfile(launch.id);
   if (launch.id === 'kubeadm' && launch.path !== manifest)
-    return [{ effect: 'exit', answer: 'no', text: `${manifest} does not exist`, remedy: `Move ${launch.path} back` }];
+    return [
+      {
+        effect: 'exit',
+        answer: 'no',
+        text: `${manifest} does not exist`,
+        remedy: `Move ${launch.path} back to that path`,
+      },
+    ];
   // While etcd runs, the gate has a condition of its own for these.
   const [stray] = process ? [] : listOtherManifests(host, launch);
   if (stray !== undefined) {

@@ -75,7 +75,7 @@ function checkNames(context: StartContext, side: Side, cert: OptionalPem): Start
       effect: side ? 'peers' : 'clients',
       answer: side || urls === used ? 'no' : 'unknown',
       text: `${cert?.label} is not valid for ${name}${others.length > 0 ? `, only for ${joinFirstFew(others, 2)}` : ''}`,
-      remedy: `Restore the certificate and key of this host, or issue one for ${name}. etcd loads it without a restart`,
+      remedy: `Install a certificate and key for ${name}. etcd loads them without a restart`,
     };
   }
   return undefined;

@@ -108,6 +108,9 @@ const rejectionPatterns = mapValues(
   }),
 );
 
+/** etcd logs this line for its own requests too, so only the response codes can blame a client. */
+const invalidTokenPattern: LogPattern = { ...otherWarningPattern, id: toRejectionKind('invalidToken') };
+
 export function findRejectionPattern(text: string): LogPattern | undefined {
   const id = findRequestError(text);
   return id && rejectionPatterns[id];
@@ -148,6 +151,7 @@ export function matchFallback(text: string, level: LogLine['level']): LogPattern
   if (level === 'info' || level === 'debug' || (level === 'unknown' && !reportsFailure(text))) return undefined;
   if (shutdownPattern.regex.test(text)) return shutdownPattern;
   if (harmless.test(text)) return undefined;
+  if (/^(?:auth: )?invalid auth token/.test(text)) return invalidTokenPattern;
   const rejection = rejectionMessage.test(text) ? findRejectionPattern(text) : undefined;
   return rejection ?? (level === 'error' ? otherErrorPattern : otherWarningPattern);
 }

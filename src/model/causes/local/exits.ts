@@ -46,7 +46,7 @@ type ExitContext = {
   readonly member: MemberView | undefined;
 };
 
-type Explanation = Pick<LocalEvidence, 'reason' | 'steps'>;
+type Explanation = Pick<LocalEvidence, 'reason' | 'steps'> & { readonly fault?: string | undefined };
 
 function describeExit(exitContext: ExitContext): LocalEvidence {
   const { context, exit, loop, member } = exitContext;
@@ -59,13 +59,13 @@ function describeExit(exitContext: ExitContext): LocalEvidence {
   const fact = `its log shows ${exits} ${age} ago${ran}: ${exit.text}${exit.probe ? `, ${describeProbe(exit.probe)}` : ''}${flags}`;
   // A service that fails has an error, even if no pattern knows its last line.
   const hasError = hasExitError(exit) || (exit.kind === 'service-failed' && exit.probe === undefined);
-  const { reason, steps } = hasError ? explainError(exitContext) : explainStop(exitContext);
-  if (reason === undefined || loop === undefined) return { member, reason, steps, facts: [fact] };
+  const { reason, steps, fault } = hasError ? explainError(exitContext) : explainStop(exitContext);
+  if (reason === undefined || loop === undefined) return { member, reason, steps, facts: [fact, fault] };
   const restarts = plural(loop.restarts, '# restart');
   const isInPod = exit.history?.containerRestarts !== undefined;
   const backoff = `its pod is in CrashLoopBackOff after ${restarts}: the kubelet waits longer before each start`;
   const notes = isInPod ? [`CrashLoopBackOff, ${restarts}`, restarts] : [restarts];
-  return { member, reason: { ...reason, notes }, steps, facts: [fact, isInPod && backoff] };
+  return { member, reason: { ...reason, notes }, steps, facts: [fact, fault, isInPod && backoff] };
 }
 
 /** A fault in the files names the file to correct, which etcd's own error rarely does. */
@@ -81,6 +81,7 @@ function explainError(exitContext: ExitContext): Explanation {
       text: isVague ? abbreviatePaths(fault.text) : (reason?.(exit) ?? omitStructs(exit.text)),
     },
     steps: fault ? steps.with(0, fault.remedy) : steps,
+    fault: fault?.text,
   };
 }
 

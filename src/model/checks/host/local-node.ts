@@ -189,6 +189,6 @@ function checkIgnoredPeers({ sample }: Moment): NodeProblem | undefined {
       'etcd ignores --initial-cluster once it has data',
     ],
     remedy:
-      'Find out which host has the data that you need, and save a snapshot on each. Then add the others to that one with empty data directories (etcdoc rescue member). If one member is intended, correct --initial-cluster',
+      'Save a snapshot on each host, because each can have data of its own. Then keep the one with the data that you need, and add the others to it (etcdoc rescue member). If one member is intended, correct --initial-cluster',
   };
 }
