@@ -3,7 +3,7 @@ import { formatStep } from '../../../src/model/core/step.ts';
 import type { AutoDiagnostics } from '../../../src/model/sample/auto-diagnostics.ts';
 import type { LocalNode } from '../../../src/model/sample/sample.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
-import { makePage, makeWrites, startTimeMs, toMemberId } from '../samples.ts';
+import { makePage, makeSample, makeWrites, startTimeMs, toMemberId } from '../samples.ts';
 import { makeCallsPage } from './troubles/requests-refused.ts';
 import { type MemberPlans, makeView, simulateSamples } from './views.ts';
 
@@ -167,4 +167,14 @@ describe('clients without a user', () => {
   ])('with %i of 7 writes/s applied and %i rejected, the WAL says: %s', (applied, rejected, problem) => {
     expect(simulate('', applied, rejected).writes).toMatchObject({ problem, isRejected: problem && true });
   });
+});
+
+test('the only member of a cluster is started once after a clean stop', () => {
+  const error = { kind: 'refused', code: 'port-closed', text: 'refused' } as const;
+  const sample = makeSample({ seconds: 30, members: {}, endpoints: [{ endpoint: 'http://127.0.0.1:2379', error }] });
+  for (const isOnlyMember of [true, false]) {
+    const diagnostics = { isOnlyMember, exits: [{ ...exit, kind: 'stopped', text: '' }] };
+    const steps = getDiagnosis(makeView([{ ...sample, clusterId: undefined, diagnostics }])).do.map(formatStep);
+    expect(steps.filter((step) => step.startsWith('Start etcd'))).toEqual([steps[0]]);
+  }
 });

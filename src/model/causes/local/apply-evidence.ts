@@ -180,7 +180,11 @@ function addFacts(
   const evidence = isSure
     ? [...own.toSpliced(position, 0, ...facts), ...background]
     : own.toSpliced(position, 0, ...facts, ...background);
-  return { ...cause, evidence: [...new Set(evidence)], steps: [step, ...cause.steps] };
+  return {
+    ...cause,
+    evidence: [...new Set(evidence)],
+    steps: [step, ...cause.steps.filter((other) => JSON.stringify(other) !== JSON.stringify(step))],
+  };
 }
 
 /** What the local process, its log and its supervisor show, if that is no reason by itself. */
