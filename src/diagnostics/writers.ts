@@ -7,9 +7,11 @@ import { findLocalWal, type LocalConnection } from '../collector/wal/local-conne
 import type { DataLocation } from '../collector/wal/wal-files.ts';
 import { createWalSampler } from '../collector/wal/wal-sampler.ts';
 import { createWriteCounter } from '../collector/wal/write-counter.ts';
+import { handledCallsFamily, rejectedWritesFilter } from '../model/sample/client-errors.ts';
+import { sumSeries } from '../model/sample/series-index.ts';
 import { gatewayWriter, gatewayWriterNote } from '../model/sample/writes-sample.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
-import { sumWrites, writeEstimateNote } from '../model/view/writes.ts';
+import { minRejectedShare, sumWrites, writeEstimateNote } from '../model/view/writes.ts';
 import { describeWriteTarget, type WritesView } from '../model/view/writes-view.ts';
 import { awaitWithTimeout } from '../system/deadline.ts';
 import { toDisposable } from '../system/disposable.ts';
@@ -62,8 +64,7 @@ export const writersDiagnostic: MemberDiagnostic<WritersData> = {
     const observation = confirmed
       ? yield* callAnyMember(context, (member) => observeWatch(member, context, seconds))
       : yield* observeWal(context, seconds);
-    // A watch has only the writes that were applied.
-    return signal.aborted ? undefined : conclude(observation, !confirmed && writes?.isRejected);
+    return signal.aborted ? undefined : conclude(observation);
   },
 };
 
@@ -81,10 +82,14 @@ async function checkWal(location: DataLocation, { clusterId }: ClusterView): Pro
   return (await wal.read(1, clusterId)).problem;
 }
 
-type Observation = { readonly writes: WritersData & Pick<WritesView, 'others'>; readonly source: string };
+type Observation = {
+  readonly writes: WritersData & Pick<WritesView, 'others'>;
+  readonly source: string;
+  readonly hasRejected?: boolean | undefined;
+};
 
 async function* observeWal(
-  { connection, view, signal }: DiagnosticContext,
+  { connection, view, client, deadlineMs, signal }: DiagnosticContext,
   seconds: number,
 ): AsyncGenerator<Progress, Observation> {
   const { location } = await findLocalWal(connection, view.clusterId);
@@ -92,15 +97,30 @@ async function* observeWal(
   const isServerName = matchPolledServerNames(view.members.map(({ sample }) => sample));
   using wal = toDisposable(createWalSampler(location, false, isServerName));
   // The first read only opens the WAL.
-  await wal.read(seconds, view.clusterId);
+  const { memberId } = await wal.read(seconds, view.clusterId);
+  // Transactions also have fewer revisions than writes, so the members must have counted rejections.
+  const member = countsRejectedWrites(view)
+    ? view.members.find(({ id, sample }) => id === memberId && sample.status)
+    : undefined;
+  const readRevision = async () =>
+    Number((await (member && client(member.id).status(deadlineMs, signal))?.catch(() => {}))?.status.revision);
+  const firstRevision = await readRevision();
   for (let second = 0; second < seconds && !signal.aborted; second += 1) {
     yield createProgress(second, seconds, 'reading the WAL');
     await sleep(1000, undefined, { signal }).catch(() => undefined);
   }
   const sample = await wal.read(seconds, view.clusterId);
   if (sample.problem !== undefined) throw new Error(sample.problem);
-  return { writes: sumWrites([sample]), source: `the WAL in ${location.walDir ?? location.dataDir}` };
+  const writes = sumWrites([sample]);
+  const applied = (await readRevision()) - firstRevision;
+  const hasRejected = applied < (1 - minRejectedShare) * writes.total.writesPerSecond * writes.seconds;
+  return { writes, source: `the WAL in ${location.walDir ?? location.dataDir}`, hasRejected };
 }
+
+const countsRejectedWrites = ({ members }: ClusterView): boolean =>
+  members.some(
+    ({ sample: { metrics } }) => metrics && sumSeries(metrics.set, handledCallsFamily, rejectedWritesFilter),
+  );
 
 async function* observeWatch(
   member: MemberView,
@@ -131,7 +151,7 @@ async function* observeWatch(
   return { writes: sumWrites([sample]), source: `a watch on all keys (${member.label} sent ${formatBytes(bytes)})` };
 }
 
-function conclude({ writes, source }: Observation, hasRejected = false): Conclusion<WritersData> {
+function conclude({ writes, source, hasRejected = false }: Observation): Conclusion<WritersData> {
   const { seconds, total, writers: ranked, others } = writes;
   const [first] = ranked;
   const shown = ranked.slice(0, maxRows);
@@ -153,7 +173,8 @@ function conclude({ writes, source }: Observation, hasRejected = false): Conclus
       ]),
     },
     notes: [
-      hasRejected && 'The WAL also has the writes that etcd rejects. Run etcdoc check to see why it does.',
+      hasRejected &&
+        'etcd applied fewer writes than the WAL has, so it probably rejects some. Run etcdoc check to see why.',
       ranked.some(({ writer }) => writer === undefined) &&
         'A dash means that the writer is unknown. Encrypted objects, Secrets, deletes and writes that do not update managedFields name no writer. Nor do most HTTP clients, or clients without a user or certificate.',
       ranked.some(({ writer }) => writer === gatewayWriter) &&

@@ -59,7 +59,7 @@ function measureWrites(moment: Moment, seconds: number): WritesView | undefined 
 }
 
 /** A healthy cluster rejects fewer, such as writes with an expired lease. */
-const minRejectedShare = 0.2;
+export const minRejectedShare = 0.2;
 
 /** The WAL holds proposals, and etcd checks users and leases only when it applies them. */
 function describeRejection(moment: Moment, seconds: number, writesPerSecond: number): string | undefined {
