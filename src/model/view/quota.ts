@@ -110,10 +110,11 @@ export const defaultQuotaBytes = 2 * 2 ** 30;
 /** etcd warns about a larger quota. */
 const maxSuggestedQuotaBytes = 8 * 2 ** 30;
 
-/** Returns undefined if no recommended quota leaves the member enough room. */
+/** Returns undefined if no larger recommended quota leaves the member enough room. */
 export function suggestQuota({ readings }: MemberView): number | undefined {
   const bytes = clamp(2 * (readings.quotaBytes.value ?? defaultQuotaBytes), defaultQuotaBytes, maxSuggestedQuotaBytes);
-  return (readings.dbSizeBytes.value ?? 0) < nearlyFullRatio * bytes ? bytes : undefined;
+  const isLarger = sameQuotaRatio * bytes > (readings.quotaBytes.value ?? 0);
+  return isLarger && (readings.dbSizeBytes.value ?? 0) < nearlyFullRatio * bytes ? bytes : undefined;
 }
 
 /** Whether no compaction has ever dropped an old revision. The number of keys proves that a page was read. */

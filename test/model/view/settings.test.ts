@@ -1,18 +1,30 @@
 import { expect, test } from 'vitest';
 import type { SettingDifference } from '../../../src/model/sample/next-start.ts';
+import { suggestQuota } from '../../../src/model/view/quota.ts';
 import { adviseAutoCompaction, adviseSetting, toQuotaGoal } from '../../../src/model/view/settings.ts';
 import type { MemberView } from '../../../src/model/view/view.ts';
 
 const makeMember = (label: string, tuning: string[] = [], ...differences: SettingDifference[]) =>
-  ({ label, sample: { flags: { tuning }, host: { nextStart: { drift: { differences } } } } }) as unknown as MemberView;
+  ({
+    label,
+    readings: { quotaBytes: { value: 2000 } },
+    sample: { flags: { tuning }, host: { nextStart: { drift: { differences } } } },
+  }) as unknown as MemberView;
 const edit = { name: 'quota-backend-bytes', file: '/etc/default/etcd', configured: '8000' };
 
 test.each([
-  ['unknown', [], ['Set it on a,b']],
+  ['too low', [], ['Set it on a,b']],
   [
     'in its files',
     [edit],
-    ['Restart etcd on a to apply --quota-backend-bytes=8000 from /etc/default/etcd', 'Set it on b'],
+    [
+      {
+        disruptive: expect.stringMatching(
+          /restart etcd on a to apply --quota-backend-bytes=8000 from .etc.default.etcd$/,
+        ),
+      },
+      'Set it on b',
+    ],
   ],
   ['too low in its files', [{ ...edit, configured: '10' }], ['Set it on a,b']],
   ['in a file that another overrides', [{ ...edit, overriddenBy: '/other' }], ['Set it on a,b']],
@@ -28,4 +40,10 @@ test.each([
   ['auto-compaction-retention=1h', /^Wait for the next/],
 ])('the advice on compaction with %s', (flag, expected) => {
   expect(adviseAutoCompaction([makeMember('a', [flag])])).toMatch(expected);
+});
+
+test('a quota that a member already has is not advised', () => {
+  expect(adviseSetting([makeMember('a')], toQuotaGoal(2000), () => 'Set it')).toEqual([]);
+  const readings = { quotaBytes: { value: 8 * 2 ** 30 }, dbSizeBytes: { value: 2 ** 30 } };
+  expect(suggestQuota({ readings } as MemberView)).toBeUndefined();
 });

@@ -7,6 +7,7 @@ import { pickHealthySuccessor } from '../../maintenance/successor.ts';
 import { isOnThisHost } from '../../sample/access.ts';
 import type { PacketLoss } from '../../view/packet-loss.ts';
 import { countsTowardsQuorum, getBestCaseMargin } from '../../view/quorum.ts';
+import { adviseSetting, toElectionGoal } from '../../view/settings.ts';
 import type { MemberView } from '../../view/view.ts';
 import {
   type CauseContext,
@@ -64,8 +65,10 @@ export const slowNetwork: CauseDefinition = {
           'ss -ti',
           'retransmits point to a saturated uplink, a lossy port, a tunnel or a migrated VM',
         ),
-        context.commands.locateFlags(
-          'Raise --heartbeat-interval and --election-timeout only if the latency is permanent',
+        ...adviseSetting(context.view.members, toElectionGoal(context.view.members), () =>
+          context.commands.locateFlags(
+            'Raise --heartbeat-interval and --election-timeout only if the latency is permanent',
+          ),
         ),
       ],
     };

@@ -5,10 +5,10 @@ import { evaluateQuery } from '../../metrics/evaluate-query.ts';
 import { createMetricContext } from '../../metrics/evaluation.ts';
 import { increase } from '../../metrics/query.ts';
 import { findLeader } from '../../view/members.ts';
-import { adviseSetting } from '../../view/settings.ts';
+import { adviseSetting, toElectionGoal } from '../../view/settings.ts';
 import type { MemberView } from '../../view/view.ts';
 import type { CauseContext, CauseDefinition } from '../cause-definition.ts';
-import { describeReading, findMaxIfHealthy, findMaxReading, formatWithSubject, getFindings } from '../evidence.ts';
+import { describeReading, findMaxIfHealthy, formatWithSubject, getFindings } from '../evidence.ts';
 
 const windowSeconds = 900;
 
@@ -64,20 +64,15 @@ export const leaderFlapping: CauseDefinition = {
         leader && !isUnexplained && context.commands.logs(leader),
         'Compare the times with restarts, leader moves and CPU steal (top, %st) on each host',
         context.commands.etcdoc('diagnose network'),
-        ...(isUnexplained ? [] : adviseElectionTimeout(context)),
+        ...(isUnexplained
+          ? []
+          : adviseSetting(view.members, toElectionGoal(view.members), () =>
+              context.commands.locateFlags('Set --election-timeout to at least ten times the RTT'),
+            )),
       ],
     };
   },
 };
-
-function adviseElectionTimeout({ view: { members }, commands }: CauseContext): readonly string[] {
-  // An unknown RTT meets no goal.
-  const minMs = 10_000 * (findMaxReading(members, 'peerRttP99')?.value ?? Number.NaN);
-  const goal = { name: 'election-timeout', isMet: (value: string) => Number(value) >= minMs };
-  return adviseSetting(members, goal, () =>
-    commands.locateFlags('Set --election-timeout to at least ten times the RTT'),
-  );
-}
 
 function listElectionTriggers(context: CauseContext): string[] {
   const { view, moment, alerts } = context;

@@ -9,7 +9,7 @@ import { formatAlarm, isAlarmActive, listAlarmsExceptNospace } from '../../view/
 import { canBeDefragmenting, describeDefragDuration } from '../../view/defrag-estimate.ts';
 import type { Finding } from '../../view/finding.ts';
 import { countToleratedFailures, listUnavailableVoters } from '../../view/quorum.ts';
-import { findQuotaMismatch, hasFailedRescue, isBeyondRescue, isFilledByKeys } from '../../view/quota.ts';
+import { findQuotaMismatch, hasFailedRescue, isBeyondRescue, isFilledByKeys, suggestQuota } from '../../view/quota.ts';
 import { adviseSetting, toQuotaGoal } from '../../view/settings.ts';
 import type { MemberView } from '../../view/view.ts';
 import { deriveRecentWrites } from '../../view/writes.ts';
@@ -190,12 +190,13 @@ function adviseNearQuota(context: CauseContext, member: MemberView, isUrgent: bo
       ...adviseObjectQuota(context),
     ];
   }
+  const larger = !isMostlyFree(member) && suggestQuota(member);
   const raise = 'Raise --quota-backend-bytes only if you need the data (8 GiB is the recommended maximum)';
   return [
     ...(reason ? [] : [limitAndDelete, commands.keyspace(), ...adviseObjectQuota(context)]),
     ...(overrideSteps ?? [reclaim]),
     reason?.step,
-    !isMostlyFree(member) && detail(commands.locateFlags(raise)),
+    ...(larger ? adviseSetting(view.members, toQuotaGoal(larger), () => commands.locateFlags(raise)).map(detail) : []),
   ];
 }
 
@@ -334,8 +335,8 @@ function explainSmallQuota({ view, commands }: CauseContext, support: readonly F
     steps: [
       down.length > 0 && `Bring ${joinLabels(down)} back first`,
       ...adviseSetting(members, toQuotaGoal(largestBytes), (lacking) =>
-        commands.setQuota('Raise the quota', lacking, largestBytes),
-      ).map(disruptive),
+        disruptive(commands.setQuota('Raise the quota', lacking, largestBytes)),
+      ),
       hasAlarm && commands.disarm('restores writes'),
     ],
   };

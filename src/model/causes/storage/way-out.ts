@@ -77,7 +77,7 @@ function adviseLargerQuota({ view, commands }: CauseContext, member: MemberView,
   // A learner with the old quota would raise the alarm again.
   const members = view.members.toSorted((a, b) => Number(a.role === 'leader') - Number(b.role === 'leader'));
   return [
-    ...adviseSetting(members, toQuotaGoal(bytes), (lacking) => commands.setQuota(goal, lacking, bytes)).map(disruptive),
+    ...adviseSetting(members, toQuotaGoal(bytes), (lacking) => disruptive(commands.setQuota(goal, lacking, bytes))),
     isAlarmActive(view, 'NOSPACE') && prefixStep('with the new quota, run', commands.disarm('restores writes'), ', '),
   ];
 }
