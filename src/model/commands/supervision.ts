@@ -21,8 +21,8 @@ export type SupervisionSteps = {
   readonly supervisorStatus: (target: CommandTarget) => Step | undefined;
   /** `condition` is a phrase such as "only once the host is healthy". */
   readonly restartEtcd: (target: CommandTarget, condition: string) => DisruptiveStep;
-  /** Makes etcd use corrected settings. Undefined if the kubelet does that by itself. */
-  readonly restartAfterFix: (target: CommandTarget, isInPod: boolean) => Step | undefined;
+  /** Restarts a distribution that generates etcd's settings at its start. Undefined for the others. */
+  readonly applySettings: (target: CommandTarget) => Step | undefined;
   /** Appends where to set a flag, if the distribution generates etcd's config. */
   readonly locateFlags: (advice: string, key?: 'etcd-arg' | 'kube-apiserver-arg') => string;
   /** Sets the quota and restarts etcd. `goal` starts the sentence: "Raise the quota to 4.0G". */
@@ -56,12 +56,13 @@ export const createSupervisionSteps = (
     const step = wrapCommand?.(target, command) ?? onHost(target, command);
     return disruptive({ ...step, remark: `restarts etcd; ${condition}` });
   },
-  restartAfterFix: (target, isInPod) => {
-    if (flagsPlace === undefined)
-      return isInPod ? undefined : 'After the fix, restart etcd unless it restarts automatically';
-    const command = `systemctl restart ${startingUnit} --no-block`;
-    return onHost(target, command, `after the fix; until then, ${name} keeps the old settings`);
-  },
+  applySettings: (target) =>
+    flagsPlace &&
+    onHost(
+      target,
+      `systemctl restart ${startingUnit} --no-block`,
+      `after the fix; until then, ${name} keeps the old settings`,
+    ),
   locateFlags: (advice, key = 'etcd-arg') =>
     configFile === undefined ? advice : `${advice}. ${name} reads flags from ${key} in ${configFile} when it restarts`,
   setQuota: (goal, members, bytes) => {

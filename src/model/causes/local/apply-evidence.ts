@@ -14,7 +14,7 @@ import {
   type PossibleCause,
   type Remainder,
 } from '../cause-definition.ts';
-import { listExits, listFailedServices } from './exits.ts';
+import { listExits, listFailedServices, listProbeRestarts } from './exits.ts';
 import type { LocalEvidence, LocalReason } from './local-evidence.ts';
 import { listFileFaults, listJoinWarnings, quoteLocalLog } from './peers.ts';
 import { listProcessFacts } from './process.ts';
@@ -28,6 +28,7 @@ const sources = [
   listUnfinishedStarts,
   listFileFaults,
   listJoinWarnings,
+  listProbeRestarts,
 ];
 
 export const listLocalEvidence = (context: CauseContext): readonly LocalEvidence[] =>
@@ -77,10 +78,12 @@ const isSymptom = ({ check }: Finding): boolean => connectionChecks.includes(che
 /** Whether a cause is about the etcd that the evidence is about, alone or among others. */
 function concerns(
   { view }: CauseContext,
-  { member, symptoms }: Pick<LocalEvidence, 'member' | 'symptoms'>,
+  { member, symptoms, isPast }: Pick<LocalEvidence, 'member' | 'symptoms' | 'isPast'>,
   { about, support, severity }: Pick<PossibleCause, 'about' | 'support' | 'severity'>,
   { lacksReason }: Pick<CauseDefinition, 'lacksReason'> = {},
 ): boolean {
+  if (isPast)
+    return about?.id === member?.id && support.length > 0 && support.every(({ check }) => check === 'member-restarted');
   if (symptoms !== undefined) return severity !== 'info' && support.some((finding) => symptoms.includes(finding));
   if (member !== undefined && about?.id === member.id) return lacksReason || support.some(isSymptom);
   return support.filter(isSymptom).some(({ check, subjectType, subject }) => {
@@ -176,7 +179,7 @@ function addFacts(
   const step = cause.confidence === 'high' ? undefined : relevant.find(({ symptoms }) => !symptoms)?.steps?.[0];
   if (facts.length + background.length === 0) return cause;
   // The measured symptom stays first. In an outage, nothing was measured.
-  const position = !isSure && (definition.hasOutageEffect || step) ? 0 : 1;
+  const position = !isSure && (definition.hasOutageEffect || definition.isPast || step) ? 0 : 1;
   const evidence = isSure
     ? [...own.toSpliced(position, 0, ...facts), ...background]
     : own.toSpliced(position, 0, ...facts, ...background);

@@ -18,6 +18,13 @@ export const listExits = (context: CauseContext): readonly LocalEvidence[] => de
 /** The exits of which only the supervisor's status line is known. */
 export const listFailedServices = (context: CauseContext): readonly LocalEvidence[] => describeExits(context, true);
 
+/** The restarts by a failed probe, which remain of interest after the member is back. */
+export const listProbeRestarts = ({ view, moment }: CauseContext): readonly LocalEvidence[] =>
+  (moment.sample.diagnostics?.exits ?? []).flatMap(({ memberId, probe }) => {
+    const member = view.members.find(({ id }) => id === memberId);
+    return member && probe ? { member, isPast: true, facts: [`it was restarted ${describeProbe(probe)}`] } : [];
+  });
+
 function describeExits(context: CauseContext, isStatusOnly: boolean): readonly LocalEvidence[] {
   const { view, moment } = context;
   return (moment.sample.diagnostics?.exits ?? []).flatMap((exit) => {
@@ -114,17 +121,19 @@ function explainStop(exitContext: ExitContext): Explanation {
   return { reason: { state, text: 'SIGTERM, without an error of its own' }, steps };
 }
 
+const restartAdvice = 'After the fix, restart etcd unless it restarts automatically';
+
 function advise(id: string, { context, exit, member }: ExitContext): readonly Optional<Step>[] {
   const { view, commands } = context;
   const host = toLocalHost(member);
-  const { steps, coversRestart } = getExitAdvice(id);
+  const { steps, coversRestart, faultEffect } = getExitAdvice(id);
   // Only the advice for a logged loss of data uses it.
   const replacement =
     member && adviseReplacement(view, commands, member, 'only if its data is permanently lost').disruptive;
   const isInPod = exit.manifest !== undefined || exit.history?.containerRestarts !== undefined;
   const restart = exit.hitStartLimit
     ? getExitAdvice('start-limit').steps({})
-    : [!coversRestart && commands.restartAfterFix(host, isInPod)];
+    : [!coversRestart && ((faultEffect === 'exit' && commands.applySettings(host)) || (!isInPod && restartAdvice))];
   const { configFile, flagsPlace } = commands;
   return [...steps({ ...exit, host, replacement, configFile, flagsPlace }), ...restart, commands.logs(host)];
 }

@@ -16,6 +16,8 @@ export type LocalEvidence = {
   readonly steps?: readonly Optional<Step>[] | undefined;
   /** Set if the reason also accounts for the symptoms of other members. */
   readonly symptoms?: readonly Finding[] | undefined;
+  /** The evidence is about a restart that is over. */
+  readonly isPast?: boolean | undefined;
   /** The id of the log pattern that gave the reason. */
   readonly logKind?: string | undefined;
 };

@@ -1,6 +1,5 @@
 import { formatDuration, formatTimes, joinLabels, joinNames } from '../../../util/format.ts';
 import { listRestartRisks } from '../../checks/config/restart-risks.ts';
-import { describeProbe } from '../../commands/exit-advice.ts';
 import { type Optional, onHost } from '../../core/step.ts';
 import { isDowntime, listEpisodes, type MemberExit } from '../../history/episodes.ts';
 import { findFrequentDisconnects } from '../../history/failed-starts.ts';
@@ -32,7 +31,6 @@ export const restart: CauseDefinition = {
       const support = getFindings(context, ['member-restarted'], member.id);
       const [finding] = support;
       if (!finding || isUnavailable(member) || member.state.kind === 'crash-looping') return [];
-      const probe = context.moment.sample.diagnostics?.exits?.find(({ memberId }) => memberId === member.id)?.probe;
       const exhaustion = findExhaustion(context, member);
       return {
         about: member,
@@ -42,7 +40,6 @@ export const restart: CauseDefinition = {
         support,
         evidence: [
           exhaustion?.isCurrent === false && `it exited with ${exhaustion.summary}`,
-          probe && `it was restarted ${describeProbe(probe)}`,
           finding.text,
           describeRunTimes(listEpisodes(context.moment, member.id).findLast(isDowntime)?.exits ?? []),
         ],
