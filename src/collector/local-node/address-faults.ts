@@ -23,7 +23,7 @@ export function findAddressFaults(context: StartContext): readonly StartFault[] 
   ].filter(isPresent);
 }
 
-const isWildcard = (host: string): boolean => host === '0.0.0.0' || host === '::';
+export const isWildcard = (host: string): boolean => host === '0.0.0.0' || host === '::';
 const toHost = ({ hostname }: URL): string => (hostname === 'localhost' ? '127.0.0.1' : stripBrackets(hostname));
 
 const isOwn = (context: StartContext, host: string): boolean =>

@@ -6,8 +6,8 @@ import type { EtcdSettings } from '../discovery/evaluate-settings.ts';
 const maxPeers = 8;
 
 /**
- * The other members with which the settings would create a cluster, if the running one was created without them.
- * etcd ignores `--initial-cluster` once it has data.
+ * Lists the other members in `--initial-cluster` if the running cluster was bootstrapped without them. etcd ignores
+ * that flag once it has data.
  */
 export function listIgnoredPeers(settings: EtcdSettings, { clusterId, members, unasked }: ClusterSample) {
   const [member, ...others] = [...members, ...(unasked ?? [])];

@@ -1,4 +1,5 @@
 import { type DistributionId, getDistributionProfile, getRancherRoot } from '../../model/commands/distributions.ts';
+import { toKubeletLogFile } from '../../model/commands/exit-advice.ts';
 import { isPresent } from '../../model/core/step.ts';
 import { getStartTime } from '../../model/history/process-start.ts';
 import { hasResponded, isStatusDenied, isUnstarted, seesLeader } from '../../model/sample/access.ts';
@@ -199,8 +200,7 @@ function readSetup(place: Place, connection: LocalConnection, query: NodeQuery) 
     version: launch && findNextVersion(host, launch, query),
     unit: findStartingUnit(launch, distribution) ?? findOwnUnit(host, query.pid),
     kubeletLog:
-      distribution === 'rke2' &&
-      `${getRancherRoot('rke2', launch?.server.settings['data-dir'])}/agent/logs/kubelet.log`,
+      distribution === 'rke2' && toKubeletLogFile(getRancherRoot('rke2', launch?.server.settings['data-dir'])),
     unreadable: launch?.isComplete || visibility.kind !== 'host' ? [] : listUnreadableLaunches(host, query),
   };
 }

@@ -9,7 +9,7 @@ const maxAgeMs = 330_000;
 const tailBytes = 256 * 1024;
 
 const aboutPod = /\bE\d{4} .*(?:pod="kube-system\/etcd-|manifests\/etcd\.yaml)/;
-/** These follow from an etcd or an API server that is down, whatever the reason. */
+/** The kubelet logs these whenever etcd or the API server is down. */
 const symptom = /CrashLoopBackOff|mirror pod|[Pp]robe|:6443\b|ContainerStatus|from runtime service failed/;
 
 /** The kubelet's last reason not to start etcd's pod. `lines` is the end of its log, last written at `writtenAt`. */
@@ -23,17 +23,16 @@ export function findPodError(lines: readonly string[], writtenAt: number): PodEr
   return { text: quoteLogText((syncError.exec(unquoted)?.[1] ?? unquoted).replace(wrappers, '')), at };
 }
 
-// What the kubelet and gRPC put around the runtime's error.
+// The kubelet and gRPC wrap the runtime's error in these.
 const syncError = /^failed to "\w+" for "[^"]*" with \w+: "(.*)"$/;
 const wrappers = /^Failed to create sandbox for pod "[^"]*": |rpc error: code = \w+ desc = /g;
 
-/** klog has neither a year nor a time zone, so only differences of these times mean something. */
+/** klog has neither a year nor a time zone, so these times are useful only as differences. */
 function parseKlogTime(line = ''): number {
   const [, month, day, clock] = /\b[IWEF](\d\d)(\d\d) (\d\d:\d\d:\d\d)/.exec(line) ?? [];
   return Date.parse(`2000-${month}-${day}T${clock}Z`);
 }
 
-/** RKE2 runs the kubelet as a child process, which logs to a file. */
 export async function readPodError(host: HostFiles, logFile: string): Promise<PodError | undefined> {
   const { size, mtimeMs } = await guardedFs.stat(host.path(logFile));
   using file = toDisposable(await guardedFs.open(host.path(logFile)));

@@ -71,7 +71,8 @@ const apiServerError = /:6443\b/;
 
 /** systemd restarts these units after 5 or 10 s, so a run that has lasted this long has got past the error. */
 const loopMs = 30_000;
-const lastWordMs = 10_000;
+/** An error counts as the reason for an exit that systemd reports within this time. */
+const maxExitDelayMs = 10_000;
 
 const parseJournalTime = (line = ''): number => Number.parseFloat(line) * 1000;
 
@@ -81,10 +82,10 @@ export function assessSupervisor(unit: Unit, shown: UnitProperties, lines: reado
   const [fatal = [], reported = []] = [fatalLine, exitLine].map((mark) => sinceReady.filter((line) => mark.test(line)));
   const state = decideState(unit, shown, fatal.length >= reported.length ? fatal : reported);
   const error = sinceReady.findLast((line) => errorLine.test(line) && !apiServerError.test(line));
-  // systemd's status line only says that the program failed. Before a clean stop, an error is not the reason.
+  // systemd's status line only says that the program failed. A clean stop has no such line.
   const status = reported.at(-1);
-  const isLastWord = error && status && Math.abs(parseJournalTime(status) - parseJournalTime(error)) < lastWordMs;
-  const line = state === 'failing' || state === 'stopped' ? (fatal.at(-1) ?? (isLastWord ? error : status)) : error;
+  const isExitReason = error && status && Math.abs(parseJournalTime(status) - parseJournalTime(error)) < maxExitDelayMs;
+  const line = state === 'failing' || state === 'stopped' ? (fatal.at(-1) ?? (isExitReason ? error : status)) : error;
   const supervisor = { ...unit, state, lastError: line && quoteLogText(extractMessage(line)) };
   const faults = [findFailure(supervisor), findBootFault(supervisor, shown)].filter(isPresent);
   return state === 'unknown' && line === undefined ? { faults } : { supervisor, faults };

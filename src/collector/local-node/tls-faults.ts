@@ -9,7 +9,7 @@ import { joinFirstFew } from '../../util/strings.ts';
 import type { EtcdSettings } from '../discovery/evaluate-settings.ts';
 import { splitUrls } from '../discovery/urls.ts';
 import { listKeyUsages } from '../transport/tls-errors.ts';
-import { findListenUrl } from './address-faults.ts';
+import { findListenUrl, isWildcard } from './address-faults.ts';
 import { canJudgePath, isGenerated, type StartContext } from './start-context.ts';
 
 /** The prefix of the flags for the client port, and for the peer port. */
@@ -67,7 +67,7 @@ function checkNames(context: StartContext, side: Side, cert: OptionalPem): Start
   // Peers ignore the advertised URL of a member that they list.
   for (const urls of side && used.length > 0 ? [used] : [used, advertised]) {
     const names = urls.flatMap(({ hostname, protocol }) => (protocol === 'https:' ? stripBrackets(hostname) : []));
-    const [name] = names.filter((host) => host !== '0.0.0.0' && host !== '::');
+    const [name] = names.filter((host) => !isWildcard(host));
     if (!leaf || !name || names.some((host) => (isIP(host) ? leaf.checkIP(host) : leaf.checkHost(host)))) continue;
     const own = leaf.subjectAltName?.split(', ').map((entry) => entry.replace(/^[^:]*:/, ''));
     const others = own?.filter((host) => !isLoopback(host) && host !== '0:0:0:0:0:0:0:1') ?? [];

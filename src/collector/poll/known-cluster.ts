@@ -34,18 +34,18 @@ export function createKnownCluster(configured: readonly string[], expand: boolea
   /** The member list of each cluster that has responded, by cluster ID. */
   const lists = new Map<string, readonly ListedMember[]>();
   const revisions = new Map<string, bigint>();
-  /** The endpoints that were compared with others that have the same IDs. Each with a value is a separate cluster. */
-  const twins = new Map<string, OtherCluster | undefined>();
+  /** For each compared endpoint, the separate cluster at it, or undefined if it belongs to this cluster. */
+  const comparisons = new Map<string, OtherCluster | undefined>();
   let clusterId: string | undefined;
 
   const listed = () => (clusterId === undefined ? undefined : lists.get(clusterId)) ?? [];
   const members = () => listed().slice(0, maxPolledMembers);
   const ids = () => new Set(members().map(({ id }) => id));
   const getClusterId = (endpoint: string) => responders.get(toEndpointKey(endpoint))?.clusterId;
-  const isTwin = (endpoint: string) => twins.get(toEndpointKey(endpoint)) !== undefined;
-  const isCompared = (endpoint: string) => twins.has(toEndpointKey(endpoint)) && !isTwin(endpoint);
+  const isSeparate = (endpoint: string) => comparisons.get(toEndpointKey(endpoint)) !== undefined;
+  const isCompared = (endpoint: string) => comparisons.has(toEndpointKey(endpoint)) && !isSeparate(endpoint);
   const isOtherCluster = (endpoint: string) =>
-    isTwin(endpoint) || (clusterId !== undefined && ![clusterId, undefined].includes(getClusterId(endpoint)));
+    isSeparate(endpoint) || (clusterId !== undefined && ![clusterId, undefined].includes(getClusterId(endpoint)));
   const findOwner = (endpoint: string): string | undefined => {
     const key = toEndpointKey(endpoint);
     const responder = responders.get(key);
@@ -63,16 +63,16 @@ export function createKnownCluster(configured: readonly string[], expand: boolea
   });
   const describeOtherCluster = (endpoint: string): OtherCluster | undefined => {
     const responder = responders.get(toEndpointKey(endpoint));
-    if (responder === undefined || responder.clusterId === clusterId) return twins.get(toEndpointKey(endpoint));
+    if (responder === undefined || responder.clusterId === clusterId) return comparisons.get(toEndpointKey(endpoint));
     const { clusterId: id, memberId } = responder;
     const member = lists.get(id)?.find((entry) => entry.id === memberId);
     return { id, voters: countVoters(id), revision: revisions.get(id), name: member?.name, peerUrls: member?.peerUrls };
   };
   /**
-   * The IDs depend only on the peer URLs and the token, so all clusters of one with the default settings share them.
-   * Returns the configured endpoints that can therefore be different clusters, those of the polled one first.
+   * The IDs depend only on the peer URLs and the token, so default single-member clusters all share them.
+   * Returns the configured endpoints that could be separate clusters. Those of the polled cluster come first.
    */
-  const listLookalikes = (): readonly string[] => {
+  const listSameIdEndpoints = (): readonly string[] => {
     const [only, second] = listed();
     if (configured.length < 2 || second || !only?.peerUrls.every((url) => isLoopback(parseUrlHost(url) ?? '')))
       return [];
@@ -91,7 +91,11 @@ export function createKnownCluster(configured: readonly string[], expand: boolea
     addresses: (member: ListedMember) => {
       const inCluster = [...responders].filter(([, responder]) => responder.clusterId === clusterId);
       const owners = new Map(inCluster.map(([key, { memberId }]) => [key, memberId]));
-      return listMemberAddresses(member, { endpoints: configured.filter((one) => !isTwin(one)), owners, ids: ids() });
+      return listMemberAddresses(member, {
+        endpoints: configured.filter((one) => !isSeparate(one)),
+        owners,
+        ids: ids(),
+      });
     },
     hasResponse: () => responders.size > 0,
     /** Whether a real member list is known. A learner's stands in for it until then, and has no voters. */
@@ -110,11 +114,11 @@ export function createKnownCluster(configured: readonly string[], expand: boolea
       // A member of this cluster stays the owner of its endpoint while it is down.
       if (!isOtherCluster(endpoint)) return;
       responders.delete(toEndpointKey(endpoint));
-      twins.delete(toEndpointKey(endpoint));
+      comparisons.delete(toEndpointKey(endpoint));
     },
-    listLookalikes,
-    recordTwin: (endpoint: string, twin: OtherCluster | undefined) => {
-      twins.set(toEndpointKey(endpoint), twin);
+    listSameIdEndpoints,
+    recordComparison: (endpoint: string, other: OtherCluster | undefined) => {
+      comparisons.set(toEndpointKey(endpoint), other);
     },
     /**
      * Selects the likeliest cluster among the configured endpoints, regardless of their order. After that, only a
@@ -137,7 +141,7 @@ export function createKnownCluster(configured: readonly string[], expand: boolea
     },
     /** The configured endpoints whose member is unknown or in another cluster. */
     listUnidentified: () => {
-      const uncompared = listLookalikes().filter((endpoint) => !isCompared(endpoint));
+      const uncompared = listSameIdEndpoints().filter((endpoint) => !isCompared(endpoint));
       return configured.filter(
         (one) => isOtherCluster(one) || findOwner(one) === undefined || uncompared.includes(one),
       );
@@ -181,7 +185,7 @@ export function createKnownCluster(configured: readonly string[], expand: boolea
       responders.clear();
       lists.clear();
       revisions.clear();
-      twins.clear();
+      comparisons.clear();
     },
   };
 }

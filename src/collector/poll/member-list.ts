@@ -45,12 +45,12 @@ export async function findCluster(endpoints: readonly string[], query: Query, pe
   if (cluster.hasMultipleClusters())
     await waitAtMost(Promise.all(endpoints.map((endpoint) => fetchRevision(endpoint, query))), graceMs);
   cluster.selectCluster();
-  await separateLookalikes(query);
+  await compareSameIdEndpoints(query);
 }
 
-/** Compares the endpoints that respond as the same only member with the first of them. */
-async function separateLookalikes({ client, cluster, deadlineAt }: Query): Promise<void> {
-  const [first, ...others] = cluster.listLookalikes();
+/** Finds the separate clusters among the endpoints that respond with the same IDs. */
+async function compareSameIdEndpoints({ client, cluster, deadlineAt }: Query): Promise<void> {
+  const [first, ...others] = cluster.listSameIdEndpoints();
   if (first === undefined || others.length === 0) return;
   const read = async (endpoint: string) => {
     const deadlineMs = Math.max(graceMs, getRemainingMs(deadlineAt));
@@ -61,7 +61,7 @@ async function separateLookalikes({ client, cluster, deadlineAt }: Query): Promi
     return { ...list, ...status, member: list.members[0] };
   };
   const compare = async (endpoint: string) => {
-    // The revision of one member only grows, so a read in between lies between the other two.
+    // A member's revision never decreases, so on the same member the second read lies between the other two.
     const [before, other, after] = [await read(first), await read(endpoint), await read(first)];
     const { name, peerUrls, clientUrls } = other.member ?? {};
     const isSame =
@@ -71,9 +71,9 @@ async function separateLookalikes({ client, cluster, deadlineAt }: Query): Promi
         (field) => before[field] <= other[field] && other[field] <= after[field],
       );
     cluster.recordMemberList(after.from.clusterId, after.members);
-    const twin = { id: other.from.clusterId, voters: 1, revision: other.revision, name, peerUrls };
-    cluster.recordTwin(first, undefined);
-    cluster.recordTwin(endpoint, isSame ? undefined : twin);
+    const separate = { id: other.from.clusterId, voters: 1, revision: other.revision, name, peerUrls };
+    cluster.recordComparison(first, undefined);
+    cluster.recordComparison(endpoint, isSame ? undefined : separate);
   };
   // If a read fails, the last result stays.
   await Promise.allSettled(others.map(compare));
@@ -97,7 +97,7 @@ export async function identifyEndpoints(endpoints: readonly string[], query: Que
     if ((await identify(endpoint, query)) && query.cluster.hasMultipleClusters()) await fetchRevision(endpoint, query);
   });
   await Promise.all(requests);
-  if (endpoints.length > 0) await separateLookalikes(query);
+  if (endpoints.length > 0) await compareSameIdEndpoints(query);
 }
 
 /** Takes the member list from the first of `sources` that responds for this cluster. */

@@ -143,7 +143,7 @@ function concludeBackup(evidence: BackupEvidence, location: EtcdLocation): Concl
       ...describeRecords(evidence),
       settings && describeSettings(settings),
       `Searched: ${directories.join(', ') || 'nothing'}${uncheckedCount > 0 ? `; not shown: ${uncheckedCount} older` : ''}.`,
-      ...(intact && at < intact.changedAt + justTakenMs ? [] : adviseSnapshot(location, evidence)),
+      ...(intact && at < intact.changedAt + recentSnapshotMs ? [] : adviseSnapshot(location, evidence)),
       'Test a restore on another host regularly. Nothing else proves that a backup works.',
     ],
     data: {
@@ -220,7 +220,7 @@ function describeSettings({ schedule, kept, bucket }: BackupSettings): string {
 }
 
 /** A newer snapshot would add little. */
-const justTakenMs = 600_000;
+const recentSnapshotMs = 600_000;
 
 /** The command writes to the working directory, which is not searched. */
 function adviseSnapshot(

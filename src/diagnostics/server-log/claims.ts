@@ -23,7 +23,7 @@ export function listLogClaims({ writers }: LogEvidence): ClusterClaim[] {
   const latest = runs.filter((run) => !isReplaced(run));
   const claims = latest.map((run): ClusterClaim => {
     const { source, clusterId, leader } = run;
-    const id = latest.some((other) => isTwin(run, other))
+    const id = latest.some((other) => isSeparate(run, other))
       ? `${leader?.id} running since ${formatIsoTime(run.from)}`
       : leader?.id;
     return { source, clusterId, leader: leader && id !== undefined ? { id, term: leader.term } : undefined };
@@ -66,7 +66,7 @@ function toLatestRun(writers: readonly WriterEvidence[]): LatestRun {
 const zoneStepMs = 15 * 60_000;
 
 /** Hosts that start with default flags have the same member ID. One member cannot win the same term twice. */
-function isTwin(a: LatestRun, b: LatestRun): boolean {
+function isSeparate(a: LatestRun, b: LatestRun): boolean {
   if (a.victory === undefined || b.victory === undefined || a.leader?.id !== b.leader?.id) return false;
   const isApart = (first: number, second: number) => (first - second) % zoneStepMs !== 0;
   const hasOtherStart = a.hasStart && b.hasStart && isApart(a.from, b.from);

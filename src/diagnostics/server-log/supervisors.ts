@@ -25,7 +25,7 @@ export function parseSupervisorEvent({ text, program, at }: OtherLine): ServiceE
   );
 }
 
-/** By Go's names for the signals. */
+/** The keys are Go's names for the signals. */
 const signalExitCodes: Readonly<Record<string, number>> = { interrupt: 130, killed: 137, terminated: 143 };
 
 function toEvent(source: ExitReport['source'], text: string, at: number | undefined): ServiceEvent {

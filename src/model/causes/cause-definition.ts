@@ -74,7 +74,7 @@ export type PossibleCause = {
   readonly consequences?: readonly (CheckId | Finding)[] | undefined;
   /** Like `consequences`, but limited to findings about the same subject. */
   readonly ownConsequences?: readonly CheckId[] | undefined;
-  /** For a cause about several members, what remains to be said once this host knows why one of them is away. */
+  /** For a cause about several members, returns the texts that still apply once one member has a local reason. */
   readonly besideReason?: ((member: MemberView | undefined) => Remainder) | undefined;
 };
 

@@ -12,7 +12,7 @@ import { isSaturated } from '../view/shortage.ts';
 import type { MemberView } from '../view/view.ts';
 import { type CauseContext, connectionChecks, detail, type PossibleCause } from './cause-definition.ts';
 import { shortageSteps } from './host/shortage-steps.ts';
-import { listBackground } from './local/apply-evidence.ts';
+import { listSupportingFacts } from './local/apply-evidence.ts';
 
 /** Adds the evidence that applies to any cause: a saturated host, and how its member differs from the others. */
 export function addGeneralEvidence(context: CauseContext, cause: PossibleCause): PossibleCause {
@@ -57,7 +57,7 @@ export function describeUnexplained(context: CauseContext, finding: Finding): Fi
   const { tags = [], diagnostic } = findCheck(finding.check) ?? {};
   const isSymptom = tags.some((tag) => symptomTags.includes(tag));
   const isOpen = finding.severity !== 'info' && (isSymptom || connectionChecks.includes(finding.check));
-  const facts = isOpen ? listBackground(context, { support: [finding] }) : [];
+  const facts = isOpen ? listSupportingFacts(context, { support: [finding] }) : [];
   if (!member || !diagnostic || !isSymptom)
     return facts.length === 0 ? finding : { ...finding, evidence: [...(finding.evidence ?? []), ...facts] };
   const evidence = [

@@ -29,7 +29,7 @@ export type DistributionProfile = {
   readonly wrapCommand?: ((target: CommandTarget, command: string) => CommandStep) | undefined;
   readonly shellHint?: string | undefined;
   /** Where the user sets etcd's flags, if the distribution generates its settings at each start. */
-  readonly flagsPlace?: string | undefined;
+  readonly flagsLocation?: string | undefined;
   readonly certRenewal: Step;
   readonly backups?: BackupLocations | undefined;
   /** The distribution's own snapshot command. */

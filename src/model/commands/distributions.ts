@@ -98,7 +98,7 @@ const createRancherProfile = (name: string, id: 'k3s' | 'rke2', unit: string): D
   logs: id === 'k3s' ? [{ unit, isShared: true }] : [podLogs],
   kubeconfig: `/etc/rancher/${id}/${id}.yaml`,
   configFile: `/etc/rancher/${id}/config.yaml`,
-  flagsPlace: `/etc/rancher/${id}/config.yaml (see etcd-arg)`,
+  flagsLocation: `/etc/rancher/${id}/config.yaml (see etcd-arg)`,
   startingUnit: unit,
   // The unit has no start timeout, and becomes ready only with quorum.
   supervisor: { start: `systemctl start ${unit} --no-block`, restart: `systemctl restart ${unit} --no-block` },
@@ -189,7 +189,7 @@ export const distributionProfiles = {
   k0s: {
     name: 'k0s',
     startingUnit: 'k0scontroller',
-    flagsPlace: 'k0s.yaml (see spec.storage.etcd.extraArgs)',
+    flagsLocation: 'k0s.yaml (see spec.storage.etcd.extraArgs)',
     supervisor: superviseByUnit('k0scontroller', 'restart'),
     logs: [{ unit: 'k0scontroller', isShared: true }],
     statusCommand: 'systemctl status k0scontroller; k0s status',

@@ -10,7 +10,7 @@ type ExitDetails = {
   readonly host?: { readonly label: string } | undefined;
   readonly manifest?: string | undefined;
   readonly configFile?: string | undefined;
-  readonly flagsPlace?: string | undefined;
+  readonly flagsLocation?: string | undefined;
   readonly dataDir?: string | undefined;
   readonly walDir?: string | undefined;
   /** The command that replaces this member. */
@@ -30,8 +30,8 @@ export type ExitAdvice = {
   readonly coversRestart?: true | undefined;
 };
 
-const locateSettings = ({ manifest, flagsPlace }: ExitDetails): string =>
-  manifest ?? flagsPlace ?? "etcd's arguments, environment or config file";
+const locateSettings = ({ manifest, flagsLocation }: ExitDetails): string =>
+  manifest ?? flagsLocation ?? "etcd's arguments, environment or config file";
 
 const run = ({ host }: ExitDetails, command: string, remark: string): Step => onHost(host ?? '', command, remark);
 
@@ -54,8 +54,8 @@ const exitAdvice = {
     meaning:
       'This release does not start with that flag. 3.6 removed the v2 API and proxy flags, and 3.7 removed every --experimental-... flag.',
     faultEffect: 'exit',
-    steps: ({ subject = 'that flag', manifest, flagsPlace }) => [
-      `Remove ${subject} from ${manifest ?? flagsPlace ?? "etcd's arguments"}`,
+    steps: ({ subject = 'that flag', manifest, flagsLocation }) => [
+      `Remove ${subject} from ${manifest ?? flagsLocation ?? "etcd's arguments"}`,
       subject.startsWith('--experimental-') && 'If you need its effect, find its successor in etcd --help',
     ],
   },
@@ -247,10 +247,13 @@ function toSentence(step: Step): string {
   return `${where ? `${capitalize(where)}, run` : 'Run'} ${command}${remark ? ` (${remark})` : ''}.`;
 }
 
-/** RKE2 runs the kubelet as a child process, which logs to a file. */
 function readKubeletLog({ dataDir = '' }: ExitDetails): string {
   const [, root] = /^(.*)\/server\/db\/etcd\/?$/.exec(dataDir) ?? [];
-  return root === undefined
-    ? 'journalctl -u kubelet --since -10min'
-    : `tail -n 2000 ${quoteShellArg(`${root}/agent/logs/kubelet.log`)}`;
+  return showKubeletLog(root === undefined ? undefined : toKubeletLogFile(root));
 }
+
+/** RKE2 runs the kubelet as a child process, which logs to a file below RKE2's data directory. */
+export const toKubeletLogFile = (root: string): string => `${root}/agent/logs/kubelet.log`;
+
+export const showKubeletLog = (file: string | undefined): string =>
+  file === undefined ? 'journalctl -u kubelet --since -10min' : `tail -n 2000 ${quoteShellArg(file)}`;

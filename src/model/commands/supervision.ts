@@ -32,11 +32,20 @@ export type SupervisionSteps = {
   /** The distribution's config file that holds those flags. */
   readonly configFile: string | undefined;
   /** Where the user sets etcd's flags, if the distribution generates its settings. */
-  readonly flagsPlace: string | undefined;
+  readonly flagsLocation: string | undefined;
 };
 
 export const createSupervisionSteps = (
-  { name, configFile, flagsPlace, manifest, startingUnit, quotaSetting, supervisor, wrapCommand }: DistributionProfile,
+  {
+    name,
+    configFile,
+    flagsLocation,
+    manifest,
+    startingUnit,
+    quotaSetting,
+    supervisor,
+    wrapCommand,
+  }: DistributionProfile,
   connection: ConnectionSettings,
 ): SupervisionSteps => ({
   startEtcd: ({ hosts, goal, isRecent }) => {
@@ -57,7 +66,7 @@ export const createSupervisionSteps = (
     return disruptive({ ...step, remark: `restarts etcd; ${condition}` });
   },
   applySettings: (target) =>
-    flagsPlace &&
+    flagsLocation &&
     onHost(
       target,
       `systemctl restart ${startingUnit} --no-block`,
@@ -85,5 +94,5 @@ export const createSupervisionSteps = (
   findSetting: (where, pattern, remark) =>
     configFile === undefined ? undefined : onHost(where, `grep -rE '${pattern}' ${configFile}* | sort`, remark),
   configFile,
-  flagsPlace,
+  flagsLocation,
 });

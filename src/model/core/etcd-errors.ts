@@ -142,7 +142,7 @@ export type RequestErrorId = keyof typeof errors;
 /** The gRPC codes, etcd's log and the logs of its clients all lead to this table. */
 export const requestErrors: Readonly<Record<RequestErrorId, RequestError>> = errors;
 
-/** Recognizes etcd's errors in responses, logs and pasted text. The others report a state that has its own cause. */
+/** Recognizes etcd's errors in responses, logs and pasted text. Those without advice have a cause of their own. */
 export const etcdErrors = {
   ...mapValues(requestErrors, ({ regex, message }) => regex ?? new RegExp(message)),
   noSpace: /database space exceeded|etcdserver: no space/,

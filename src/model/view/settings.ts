@@ -43,7 +43,7 @@ export const toQuotaGoal = (bytes: number): SettingGoal => ({
   isMet: (value) => Number(value) < 0 || (bytes > 0 && Number(value) >= bytes),
 });
 
-/** etcd recommends ten times the RTT. An unknown RTT meets no goal. */
+/** etcd recommends ten times the RTT. If the RTT is unknown, no value is known to be enough. */
 export function toElectionGoal(members: readonly MemberView[]): SettingGoal {
   const rtts = members.flatMap(({ readings }) => readings.peerRttP99.value ?? []);
   return { name: 'election-timeout', isMet: (value) => rtts.length > 0 && Number(value) >= 10_000 * Math.max(...rtts) };

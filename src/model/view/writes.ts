@@ -58,7 +58,7 @@ function measureWrites(moment: Moment, seconds: number): WritesView | undefined 
   return { memberId: sample.writes.memberId, ...rates, isRejected, problem };
 }
 
-/** A healthy cluster rejects fewer, such as writes with an expired lease. */
+/** A healthy cluster also rejects a few writes, such as those with an expired lease. */
 export const minRejectedShare = 0.2;
 
 /** The WAL holds proposals, and etcd checks users and leases only when it applies them. */

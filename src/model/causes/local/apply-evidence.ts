@@ -88,7 +88,7 @@ function concerns(
   if (member !== undefined && about?.id === member.id) return lacksReason || support.some(isSymptom);
   return support.filter(isSymptom).some(({ check, subjectType, subject }) => {
     if (subjectType === 'member') return subject === member?.id || (!member && view.clusterId === undefined);
-    // A cluster does not miss an etcd that it does not list.
+    // An unlisted etcd explains only a failing endpoint, not the state of the cluster.
     return (
       view.clusterId === undefined ||
       (subjectType === 'endpoint' || check === 'unlisted-endpoint') === (member === undefined)
@@ -171,18 +171,18 @@ function addFacts(
   const isProblem = cause.severity
     ? cause.severity !== 'info'
     : cause.support.some(({ severity }) => severity !== 'info');
-  // Of a member that is certainly down, the log of a peer only says that it is unreachable.
+  // If a member is certainly down, the log of a peer only repeats that it is unreachable.
   const isDown = definition.reportsDowntime === true && cause.confidence === 'high';
-  const background = isProblem
-    ? listBackground(context, cause, isSure, isDown, [...known, ...facts]).filter(isNew)
+  const supporting = isProblem
+    ? listSupportingFacts(context, cause, isSure, isDown, [...known, ...facts]).filter(isNew)
     : [];
   const step = cause.confidence === 'high' ? undefined : relevant.find(({ symptoms }) => !symptoms)?.steps?.[0];
-  if (facts.length + background.length === 0) return cause;
+  if (facts.length + supporting.length === 0) return cause;
   // The measured symptom stays first. In an outage, nothing was measured.
   const position = !isSure && (definition.hasOutageEffect || definition.isPast || step) ? 0 : 1;
   const evidence = isSure
-    ? [...own.toSpliced(position, 0, ...facts), ...background]
-    : own.toSpliced(position, 0, ...facts, ...background);
+    ? [...own.toSpliced(position, 0, ...facts), ...supporting]
+    : own.toSpliced(position, 0, ...facts, ...supporting);
   return {
     ...cause,
     evidence: [...new Set(evidence)],
@@ -190,8 +190,8 @@ function addFacts(
   };
 }
 
-/** What the local process, its log and its supervisor show, if that is no reason by itself. */
-export function listBackground(
+/** The facts about the local process, its log and its supervisor that are not a reason by themselves. */
+export function listSupportingFacts(
   context: CauseContext,
   problem: Pick<PossibleCause, 'about' | 'support'>,
   isSure = false,

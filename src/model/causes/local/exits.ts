@@ -81,11 +81,11 @@ function explainError(exitContext: ExitContext): Explanation {
   const { reason, faultEffect } = getExitAdvice(exit.kind);
   const steps = advise(exit.kind, exitContext);
   const [fault] = faultEffect ? listFaults(context.moment.sample.localNode, faultEffect) : [];
-  const isVague = fault && exit.subject === undefined && (fault.answer === 'no' || faultEffect !== 'exit');
+  const prefersFault = fault && exit.subject === undefined && (fault.answer === 'no' || faultEffect !== 'exit');
   return {
     reason: {
       state: exit.count > 1 || loop ? 'keeps exiting' : 'exited',
-      text: isVague ? abbreviatePaths(fault.text) : (reason?.(exit) ?? omitStructs(exit.text)),
+      text: prefersFault ? abbreviatePaths(fault.text) : (reason?.(exit) ?? omitStructs(exit.text)),
     },
     steps: fault ? steps.with(0, fault.remedy) : steps,
     fault: fault?.text,
@@ -134,6 +134,6 @@ function advise(id: string, { context, exit, member }: ExitContext): readonly Op
   const restart = exit.hitStartLimit
     ? getExitAdvice('start-limit').steps({})
     : [!coversRestart && ((faultEffect === 'exit' && commands.applySettings(host)) || (!isInPod && restartAdvice))];
-  const { configFile, flagsPlace } = commands;
-  return [...steps({ ...exit, host, replacement, configFile, flagsPlace }), ...restart, commands.logs(host)];
+  const { configFile, flagsLocation } = commands;
+  return [...steps({ ...exit, host, replacement, configFile, flagsLocation }), ...restart, commands.logs(host)];
 }

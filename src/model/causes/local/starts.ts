@@ -1,6 +1,7 @@
 import { formatDuration } from '../../../util/format.ts';
 import { quoteShellArg } from '../../../util/strings.ts';
 import { findNodeMember, hasLastingProcess } from '../../checks/host/local-node.ts';
+import { showKubeletLog } from '../../commands/exit-advice.ts';
 import { onHost } from '../../core/step.ts';
 import { timings } from '../../core/timings.ts';
 import {
@@ -36,14 +37,17 @@ export function listMissingStarts(context: CauseContext): readonly LocalEvidence
 }
 
 function explainPod(member: MemberView | undefined, { text, logFile }: PodError): LocalEvidence {
-  const log = logFile ? `tail -n 2000 ${quoteShellArg(logFile)}` : 'journalctl -u kubelet --since -10min';
   return {
     member,
     reason: { state: 'is down', text: `the kubelet cannot start its pod: ${text.split(': ')[0]}` },
     facts: [`the kubelet logs: ${text}`],
     steps: [
       'Fix that error. The kubelet then starts the pod by itself',
-      onHost(toLocalHost(member), `${log} | grep etcd`, 'shows what the kubelet logs about the pod'),
+      onHost(
+        toLocalHost(member),
+        `${showKubeletLog(logFile)} | grep etcd`,
+        'shows what the kubelet logs about the pod',
+      ),
     ],
   };
 }

@@ -181,14 +181,14 @@ function checkIgnoredPeers({ sample }: Moment): NodeProblem | undefined {
   return {
     id: 'ignored-peers',
     severity: 'warning',
-    text: `etcd runs as a cluster of its own, but its --initial-cluster also names ${joinNames(names)}`,
-    brief: 'etcd runs as a cluster of its own',
+    text: `etcd runs as a single-member cluster, but its --initial-cluster also names ${joinNames(names)}`,
+    brief: 'etcd runs as a single-member cluster',
     effect: 'Its writes reach no other member.',
     evidence: [
-      'its cluster ID shows that it was created alone, as when a package starts etcd before it is configured',
+      'its cluster ID shows that it was bootstrapped with one member, possibly by a package before it was configured',
       'etcd ignores --initial-cluster once it has data',
     ],
     remedy:
-      'Save a snapshot on each host, because each can have data of its own. Then keep the one with the data that you need, and add the others to it (etcdoc rescue member). If one member is intended, correct --initial-cluster',
+      'Save a snapshot on each host, because each can have different data. Then keep the one with the data that you need, and add the others to it (etcdoc rescue member). If one member is intended, correct --initial-cluster',
   };
 }
