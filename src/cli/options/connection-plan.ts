@@ -97,6 +97,7 @@ function resolveEndpoints(raw: RawConnection, discovered: DiscoveryResult | unde
 function resolveTls(raw: RawConnection, discovered: DiscoveryResult | undefined): TlsFiles {
   const found = discovered?.found?.tls;
   const pair = (raw.cert ?? raw.key) ? undefined : found;
+  const isSelfSigned = discovered?.found?.isSelfSigned && !raw.cacert && !raw.insecureSkipTlsVerify;
   return {
     ca: raw.cacert?.value ?? found?.ca,
     cert: raw.cert?.value ?? pair?.cert,
@@ -104,7 +105,7 @@ function resolveTls(raw: RawConnection, discovered: DiscoveryResult | undefined)
     caFrom: raw.cacert?.from,
     certFrom: raw.cert?.from,
     keyFrom: raw.key?.from,
-    insecureSkipVerify: parseSetting(raw, 'insecureSkipTlsVerify'),
+    insecureSkipVerify: isSelfSigned || parseSetting(raw, 'insecureSkipTlsVerify'),
     ...((pair?.ca ?? pair?.cert) && raw.cacert === undefined && { isDiscovered: true }),
     ...(discovered?.warning !== undefined && found === undefined && { guessedEndpoint: defaultEndpoint }),
   };

@@ -16,6 +16,8 @@ export type DiscoveredEtcd = {
     readonly cert?: string | undefined;
     readonly key?: string | undefined;
   };
+  /** With --auto-tls, each member signs its own certificate, so there is no CA to verify it with. */
+  readonly isSelfSigned?: boolean | undefined;
   readonly dataDir?: string | undefined;
   /** Set only if the WAL is outside the data directory. */
   readonly walDir?: string | undefined;

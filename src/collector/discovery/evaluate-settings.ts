@@ -1,3 +1,4 @@
+import { isTrueSetting } from '../../model/sample/next-start.ts';
 import { getUrlPort, isLoopback } from '../../util/address.ts';
 import { isRecord } from '../../util/json.ts';
 import {
@@ -51,7 +52,20 @@ function resolveConnection(
 ): DiscoveryOutcome {
   const endpoints = options.endpoints ?? pickClientUrls(settings, options.sameNetwork ?? true);
   if (endpoints.length === 0) return { state: 'unusable', reason: 'it has no usable client URL' };
-  const usesTls = endpoints.some((url) => url.startsWith('https:'));
+  const connect = (usesTls: boolean) => resolveTls(host, settings, { ...options, endpoints }, server, usesTls);
+  if (endpoints.some((url) => url.startsWith('https:'))) return connect(true);
+  // The other members can need TLS although the local endpoint does not. Without the files, that endpoint still works.
+  const secure = settings['cert-file'] || isTrueSetting(settings['auto-tls']) ? connect(true) : undefined;
+  return secure?.state === 'parsed' ? secure : connect(false);
+}
+
+function resolveTls(
+  host: HostFiles,
+  settings: EtcdSettings,
+  options: EvaluateOptions,
+  server: EtcdServer | undefined,
+  usesTls: boolean,
+): DiscoveryOutcome {
   const ca = usesTls ? (options.ca ?? nonEmpty(settings['trusted-ca-file'])) : undefined;
   const caFailure = ca === undefined ? undefined : checkFile(host, ca);
   if (caFailure?.state === 'denied') return caFailure;
@@ -64,7 +78,7 @@ function resolveConnection(
   // etcd requires client certificates whenever it has a trusted CA.
   const needsClientCert = settings['client-cert-auth'] === 'true' || ca !== undefined;
   const lacksPair = choice?.state === 'none' && needsClientCert;
-  const found = describeConnection(host, settings, { ...options, endpoints, ca }, server, choice);
+  const found = describeConnection(host, settings, { ...options, ca }, server, choice);
   const failure: DiscoveryOutcome | undefined =
     caFailure ?? (lacksPair ? { state: 'unusable', reason: choice.reason } : undefined);
   if (failure === undefined) return { state: 'parsed', found };
@@ -96,6 +110,8 @@ function describeConnection(
     ...parseMember(settings),
     metricsUrls: metrics.flatMap((urls) => pickReachableUrls(urls, sameNetwork).map((url) => `${url}/metrics`)),
     tls: choice ? { ca: resolvePath(ca), cert: resolvePath(pair?.cert), key: resolvePath(pair?.key) } : {},
+    // etcd ignores --auto-tls if it has a certificate.
+    ...(choice && isTrueSetting(settings['auto-tls']) && !settings['cert-file'] && { isSelfSigned: true }),
     ...(server?.dataDir !== undefined && { dataDir: server.dataDir }),
     ...(server?.walDir !== undefined && { walDir: server.walDir }),
     certificateFiles: listReadableCerts(host, labeled),
@@ -231,7 +247,7 @@ export function readEtcdConfigFile(host: HostFiles, path: string): SettingsRead 
 }
 
 /** In a config file, etcd reads these flags only from its two TLS sections. */
-const tlsFlag = /^(?:peer-)?(?:cert-file|key-file|trusted-ca-file|client-cert-auth)$/;
+const tlsFlag = /^(?:peer-)?(?:cert-file|key-file|trusted-ca-file|client-cert-auth|auto-tls)$/;
 const tlsSectionPrefixes = new Map([
   ['client-transport-security', ''],
   ['peer-transport-security', 'peer-'],

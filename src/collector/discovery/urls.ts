@@ -10,11 +10,11 @@ export function pickReachableUrls(list: string | undefined, sameNetwork = true):
   return loopback.length > 0 ? loopback : toOrigins(hosts);
 }
 
-/** Parses a comma-separated list and keeps the http and https URLs. */
+/** Parses a comma-separated list and keeps the http and https URLs, except for those with an unexpanded variable. */
 export function splitUrls(list: string | undefined): URL[] {
   return (list ?? '').split(',').flatMap((text) => {
     const url = URL.parse(text.trim());
-    return url !== null && /^https?:$/.test(url.protocol) && url.hostname !== '' ? [url] : [];
+    return url !== null && /^https?:$/.test(url.protocol) && /^[^$]+$/.test(url.hostname) ? [url] : [];
   });
 }
 

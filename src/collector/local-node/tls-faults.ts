@@ -34,7 +34,7 @@ function inspectSide(context: StartContext, side: Side): StartFault | undefined 
   const { settings } = server;
   const flags = { cert: `${side}cert-file`, key: `${side}key-file`, ca: `${side}trusted-ca-file` };
   const unset = [flags.cert, flags.key].filter((flag) => !settings[flag]);
-  // A config file has auto-tls in a section that discovery does not read.
+  // A distribution such as RKE2 generates its config file at each start.
   if (unset.length === 2 && (server.sources?.config || isTrueSetting(settings[`${side}auto-tls`]))) return undefined;
   const toUnsetFault = (effect: StartFault['effect'], flag: string, need: string): StartFault => ({
     effect,

@@ -25,6 +25,9 @@ export function explainServerCertError(
   tls: TlsMaterial,
 ): EtcdError {
   const label = `the certificate of ${host}${certificate === undefined ? '' : ` (${formatDn(certificate.subject)})`}`;
+  // With --auto-tls, etcd signs a certificate that has only this name.
+  if (untrustedCodes.has(code) && certificate?.subject === 'O=etcd' && certificate.issuer === certificate.subject)
+    return tlsError('server-auto-tls', `${label} is self-signed, as with --auto-tls: pass --insecure-skip-tls-verify`);
   if (untrustedCodes.has(code)) {
     const trustedCa = tls.files.ca ?? 'any trusted CA';
     const issuer = certificate === undefined ? '' : `; it was issued by ${formatDn(certificate.issuer)}`;

@@ -20,6 +20,7 @@ import {
   createEndpointResolver,
   endpointPlaceholder,
   getApiEndpoint,
+  listEtcdctlEndpoints,
 } from './endpoint.ts';
 import {
   appendEtcdocFlags,
@@ -115,7 +116,7 @@ export function createCommands(
   ): CommandStep {
     const addressable = targets.map(toAddressable);
     const [first = placeholderTarget] = addressable;
-    const endpoints = [...new Set(addressable.flatMap((target) => getApiEndpoint(target) ?? []))];
+    const endpoints = [...new Set(listEtcdctlEndpoints(addressable))];
     const flags = [...toEndpointFlags(quoteShellArg(endpoints.join())), ...extraFlags];
     if (profile.etcdctl && usesPod)
       return {

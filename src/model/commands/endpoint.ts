@@ -4,7 +4,13 @@ import { type CommandStep, onHost } from '../core/step.ts';
 import type { MemberView } from '../view/view.ts';
 
 /** A member, or an endpoint whose member is unknown. */
-export type Addressable = { readonly sample: { readonly endpoint: string; readonly peerUrls?: readonly string[] } };
+export type Addressable = {
+  readonly sample: {
+    readonly endpoint: string;
+    readonly peerUrls?: readonly string[];
+    readonly clientUrls?: readonly string[];
+  };
+};
 
 /** The host on which a command is run. */
 export type CommandTarget = Addressable & { readonly label: string };
@@ -12,6 +18,16 @@ export type CommandTarget = Addressable & { readonly label: string };
 /** Returns undefined if only a metrics URL is known. Unlike an API endpoint, such a URL has a path. */
 export function getApiEndpoint({ sample: { endpoint } }: Addressable): string | undefined {
   return endpoint === '' || /^[a-z]+:\/\/[^/]*\/./i.test(endpoint) ? undefined : endpoint;
+}
+
+/** etcdctl uses one scheme for all endpoints. A member that was reached over http can have an https URL too. */
+export function listEtcdctlEndpoints(members: readonly Addressable[]): readonly string[] {
+  const isSecure = (url = '') => url.startsWith('https:');
+  const needsTls = members.some((member) => isSecure(getApiEndpoint(member)));
+  return members.flatMap((member) => {
+    const endpoint = getApiEndpoint(member);
+    return (needsTls && endpoint && !isSecure(endpoint) && member.sample.clientUrls?.find(isSecure)) || endpoint || [];
+  });
 }
 
 /** Marks where the user must fill in an endpoint. */

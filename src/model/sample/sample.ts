@@ -27,6 +27,7 @@ export const tlsErrorCodes = [
   'server-cert-not-yet-valid',
   'server-ca-expired',
   'server-ca-unknown',
+  'server-auto-tls',
   'server-name-mismatch',
   // etcd sends this alert when it cannot load its certificate or key.
   'server-internal-error',

@@ -175,3 +175,29 @@ describe('a unit that runs a container', () => {
     expect(endpointWith('--env ETCD_LISTEN_CLIENT_URLS=http://127.0.0.1:4')).toBe('http://127.0.0.1:4');
   });
 });
+
+test('the certificates are found although the local endpoint needs none', () => {
+  for (const [name, pem] of Object.entries({ ca: authority.pem, cert: client.cert, key: client.key }))
+    put(`/${name}`, pem);
+  const urls = '--listen-client-urls=https://192.0.2.1:2379,http://127.0.0.1:2379';
+  writeUnit(`ExecStart=/usr/bin/etcd ${urls} --trusted-ca-file=/ca --cert-file=/cert --key-file=/key`);
+  const endpoints = ['http://127.0.0.1:2379'];
+  expect(discoverConnection()).toMatchObject({ endpoints, tls: { ca: join(root, 'ca'), key: join(root, 'key') } });
+  rmSync(join(root, 'ca'));
+  expect(discoverConnection()).toEqual(expect.objectContaining({ endpoints, tls: {} }));
+});
+
+test('--auto-tls needs no CA', () => {
+  writeUnit('ExecStart=/usr/bin/etcd --listen-client-urls=https://127.0.0.1:2379 --auto-tls');
+  expect(discoverConnection()?.isSelfSigned).toBe(true);
+});
+
+test("a pod's variables come from its manifest, or else from the running etcd", () => {
+  const command = ['etcd', '--name=$(NODE)-main', '--listen-client-urls=http://$(POD_IP):$(PORT)'];
+  const containers = [{ command, env: [{ name: 'PORT', value: '12379' }] }];
+  put('/etc/kubernetes/manifests/etcd.yaml', JSON.stringify({ spec: { containers } }));
+  expect(discoverConnection()).toBeUndefined();
+  writeProcess(root, { pid: 70, words: ['etcd', '--name=cp-1-main', '--listen-client-urls=http://192.0.2.1:12379'] });
+  const found = { endpoints: ['http://192.0.2.1:12379'], member: { name: 'cp-1-main' } };
+  expect(discover({ hostRoot: root }).chosen).toMatchObject({ id: 'kubeadm', found });
+});

@@ -100,7 +100,7 @@ function formatDetails({ found }: NonNullable<Discovery['chosen']>, kubeconfig: 
     ['peers', peers?.endpoints.join(',')],
     ['metrics', metricsUrls.join(',') || undefined],
     ['', kubeconfig && `for other members, if unreachable: a port-forward with ${kubeconfig}`],
-    ['cacert', tls.ca],
+    ['cacert', found.isSelfSigned ? 'none: etcd runs with --auto-tls, so its certificates are not verified' : tls.ca],
     ['cert', tls.cert],
     ['key', tls.key],
     ['data', dataDir],

@@ -3,7 +3,7 @@ import type { Connection } from '../../../collector/transport/connection.ts';
 import { createPasswordRule } from '../../../collector/transport/grpc/credentials.ts';
 import { createStatusFeed, maxResponseMs } from '../../../loop/feed.ts';
 import { sampleFeed } from '../../../loop/measure.ts';
-import { getApiEndpoint } from '../../../model/commands/endpoint.ts';
+import { listEtcdctlEndpoints } from '../../../model/commands/endpoint.ts';
 import { toEtcdctlValues, toEtcdctlVariable } from '../../../model/commands/etcdctl.ts';
 import { listProxiedHosts, readShellProxy } from '../../../model/commands/proxy.ts';
 import { explainFailedSetup } from '../../../model/view/failed-discovery.ts';
@@ -113,7 +113,7 @@ async function pickEndpoints(connection: Connection): Promise<ExportedEndpoints>
   if (!expand) return { endpoints };
   const view: Partial<ClusterView> = (await sampleOnce(connection)) ?? {};
   const { members = [] } = view;
-  const voters = listVotersLeaderLast(members).flatMap((member) => getApiEndpoint(member) ?? []);
+  const voters = listEtcdctlEndpoints(listVotersLeaderLast(members));
   const allowed = voters.filter((endpoint) => findRefusal(new URL(endpoint)) === undefined);
   const others = [...endpoints, ...members.flatMap(({ sample }) => [sample.endpoint, ...sample.clientUrls])];
   if (allowed.length > 0) return { endpoints: [...new Set(allowed)], others };

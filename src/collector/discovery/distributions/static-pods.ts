@@ -14,6 +14,7 @@ import { readFlags } from '../command-line.ts';
 import { evaluatePod, parsePodContainers } from '../containers.ts';
 import { evaluateRead, evaluateSettings, resolveEtcdSettings } from '../evaluate-settings.ts';
 import { existsOnHost, globHostFiles, type HostFiles } from '../host-files.ts';
+import { expandPodVariables } from '../pod-variables.ts';
 import { readProcessOwner, withOwner } from '../process-owner.ts';
 import { findProcesses, openProcessRoot } from '../processes.ts';
 import { parseClientEndpoints, pickReachableUrls, splitUrls } from '../urls.ts';
@@ -63,9 +64,10 @@ function createMarkerProbe(id: DistributionId, marker: string, path = etcdManife
 const etcdContainer = { pattern: /(^|\/)etcd$/, noMatchReason: 'has no container that starts etcd' };
 
 const evaluateManifest = (host: HostFiles, path: string): DiscoveryOutcome =>
-  evaluatePod(host, path, etcdContainer, ({ image, args, environment, toHostPath }) =>
-    evaluateRead(host, resolveEtcdSettings(host, readFlags(args), environment, toHostPath), { image }),
-  );
+  evaluatePod(host, path, etcdContainer, ({ image, args, environment: variables, toHostPath }) => {
+    const { flags, environment } = expandPodVariables(host, readFlags(args), variables);
+    return evaluateRead(host, resolveEtcdSettings(host, flags, environment, toHostPath), { image });
+  });
 
 /** kOps: etcd-manager runs several clusters, each with its own ports. The main one comes first. */
 export const kops: DistributionProbe = { id: 'kops', probe: probeKops };

@@ -224,6 +224,10 @@ const adviceByCode: Readonly<Record<TlsErrorCode, (context: TlsContext) => TlsAd
     headline: `etcdoc does not trust the CA of ${subject}.`,
     steps: ['Pass the CA that signed the serving certificate with --cacert', discover, showServingCert('-issuer')],
   }),
+  'server-auto-tls': ({ subject }) => ({
+    headline: `The certificate of ${subject} is self-signed, so no CA can verify it.`,
+    steps: ['Pass --insecure-skip-tls-verify. On a node of the cluster, discovery does that by itself'],
+  }),
   'server-name-mismatch': ({ subject, commands, showServingCert }) => ({
     headline: `The serving certificate of ${subject} does not match the address.`,
     steps: [
