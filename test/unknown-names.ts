@@ -62,6 +62,7 @@ const otherFlags = new Set([
   // Recovery steps: kubeadm, kubectl, crictl, k0s, K3s, systemctl and tar
   ...['--upload-certs', '--certificate-key', '--print-join-command', '--ignore-not-found', '--type', '--label'],
   ...['--expiry', '--peer-address', '--server', '--no-block', '--strip-components', '--backup', '--config-out'],
+  '--remove-files',
   ...['--now', '--follow-symlinks', '--include', '--output'],
   // etcd
   ...['--advertise-client-urls', '--auto-compaction-mode', '--auto-compaction-retention', '--cert-file'],

@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 import { locateClusterSettings } from '../../collector/discovery/cluster-settings.ts';
 import { readFlags } from '../../collector/discovery/command-line.ts';
+import { readK0sConfig } from '../../collector/discovery/distributions/embedded.ts';
 import { type RancherProduct, readRancherSettings } from '../../collector/discovery/distributions/rancher.ts';
 import { existsOnHost, type HostFiles, openHost } from '../../collector/discovery/host-files.ts';
 import { type LocalEtcdSearch, listServerEntries } from '../../collector/discovery/local-etcd.ts';
@@ -65,6 +66,7 @@ export async function readLocalMember(connection: LocalConnection): Promise<Loca
       logs.flatMap((log) => ('unit' in log && log.unit.includes('etcd') ? log.unit : []))[0],
     clusterSettings: next && (await runDeferredReads(() => locateClusterSettings(files, next))),
     rancher: distribution === 'rke2' || distribution === 'k3s' ? readRancherSetup(files, distribution) : undefined,
+    ...(distribution === 'k0s' && { k0sConfig: await runDeferredReads(() => findK0sConfig(files)) }),
   };
   return { hostRoot, dataDir, walDir, distribution, host };
 }
@@ -86,6 +88,11 @@ const findWipedServers = (files: HostFiles): LocalEtcdSearch['found'] =>
 /** Operators stop a static pod by moving its manifest anywhere, and its data then stays in the default directory. */
 const findOrphanedData = (files: HostFiles): LocalEtcdSearch['found'] =>
   existsOnHost(files, '/var/lib/etcd/member') ? [{ dataDir: files.path('/var/lib/etcd') }] : [];
+
+function findK0sConfig(files: HostFiles): string | undefined {
+  const { config, read } = readK0sConfig(files);
+  return read.state === 'absent' ? undefined : config;
+}
 
 function parseInitialCluster(text: string): RescueHost['initialMembers'] {
   const pairs = [...text.matchAll(/([^,=\s][^,=]*)=([^,\s]+)/g)];

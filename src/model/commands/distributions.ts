@@ -197,9 +197,8 @@ export const distributionProfiles = {
       where: 'one controller at a time (a restart renews them)',
       command: 'systemctl restart k0scontroller',
     },
-    // `k0s backup` writes to the working directory.
     backups: { directories: [...backupDirs, '/root'] },
-    snapshot: () => ({ command: 'k0s backup', remark: 'writes to this directory, including the certificate keys' }),
+    snapshot: () => ({ command: 'k0s backup --save-path .', remark: 'the archive includes the certificate keys' }),
     recovery: 'k0s',
     quotaSetting: (bytes) =>
       `set quota-backend-bytes: "${bytes}" in spec.storage.etcd.extraArgs of k0s.yaml, and restart k0scontroller`,

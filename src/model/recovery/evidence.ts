@@ -36,6 +36,8 @@ export type RescueHost = {
   /** Where etcd reads initial-cluster and its state. For a manual edit, `mention` replaces `file`. */
   readonly clusterSettings?: (SettingOrigin & { readonly mention?: string }) | undefined;
   readonly rancher?: RancherSetup | undefined;
+  /** The path of k0s.yaml, unless k0s runs with its defaults. */
+  readonly k0sConfig?: string | undefined;
 };
 
 export type RancherSetup = {

@@ -97,7 +97,7 @@ function listJoinStages(
     return [
       fence,
       join(phase === 'join' && 'If you have already done this, wait. Joining can take several minutes'),
-      createStage('promote', `Wait until the distribution has promoted ${label}`, []),
+      !procedure.addsVoter && createStage('promote', `Wait until the distribution has promoted ${label}`, []),
       hash,
     ].filter(isPresent);
 

@@ -68,7 +68,10 @@ function planReplacement(evidence: ReplacementEvidence, subject: MemberSubject):
       begin: next?.id === 'snapshot' ? next.steps : undefined,
     }),
     headline: `${state} ${view.quorum.healthy}/${view.quorum.voters} voters up, ${view.quorum.needed} needed.`,
-    cautions: listed && phase === 'remove' ? listRemovalCautions(evidence, listed) : [],
+    cautions: [
+      ...(listed && phase === 'remove' ? listRemovalCautions(evidence, listed) : []),
+      ...warnIfJoinStopsWrites(evidence, listed),
+    ],
     stages,
     notes: listNotes(evidence, subject, phase),
     rerun: next && rerun,
@@ -194,8 +197,17 @@ function listRemovalCautions({ view, hashes, occupant }: ReplacementEvidence, me
       `If ${label} can come back with its data, repair or start it instead.`,
     differs && voters === 1 && 'With two voters, the hashes cannot show whose data is correct.',
     role === 'leader' && `${label} is the leader, so writes pause for one election.`,
-    spare === 0 && 'The cluster tolerates no failure until the new member is promoted.',
+    spare === 0 && 'The cluster tolerates no failure until the new member is a running voter.',
   ].filter(isPresent);
+}
+
+/** A new voter raises the quorum before it runs. */
+function warnIfJoinStopsWrites(evidence: ReplacementEvidence, listed: MemberView | undefined): string[] {
+  const { view } = evidence;
+  const others = view.members.filter((member) => member !== listed && isVoter(member));
+  const keepsQuorum = listHealthyOthers(view, listed).length >= getQuorumSize(others.length + 1);
+  if (keepsQuorum || !pickProcedure(evidence).addsVoter) return [];
+  return ['The join stops all writes until the new etcd runs. If it cannot start, quorum is lost.'];
 }
 
 function listNotes(evidence: ReplacementEvidence, { sample }: MemberSubject, phase: Phase): RescueStep[] {

@@ -74,7 +74,7 @@ function findFileProblem(file: DataFile, members: readonly MemberSample[]): stri
 /** Returns why the plan cannot go on with this source, if there is a reason. */
 export function checkSource(evidence: QuorumEvidence, source: DataSource, sources: readonly DataSource[]) {
   const { file, name, isLocal, member } = source;
-  const { recovery, restorableArchive } = getDistributionProfile(evidence.distribution);
+  const { restorableArchive } = getDistributionProfile(evidence.distribution);
   const isExplicit = evidence.files.from !== undefined;
   if (file && !file.isRestorable)
     return stopRescue('refused', `${name} cannot be restored.`, {
@@ -82,8 +82,6 @@ export function checkSource(evidence: QuorumEvidence, source: DataSource, source
     });
   if (file?.isPacked && !restorableArchive?.test(file.path))
     return stopRescue('refused', `${name} is compressed or an archive.`, 'Unpack it, and pass the result with --from');
-  if (file && !file.isPacked && !isLocal && recovery === 'k0s')
-    return stopRescue('refused', `k0s cannot restore ${name}.`, 'Pass an archive of k0s backup with --from');
   if (file && isExplicit && !isLocal && !file.isDamaged && countUnapplied(file) > 0)
     return stopRescue(
       'refused',

@@ -101,6 +101,18 @@ test('k0s restores into its own data directory, and only an archive of this cont
   expect(run(`cat ${data}/member/snap/db`)).toBe(`${toMemberId('a')}\n`);
 });
 
+test('k0s gets the data of a stopped survivor as an archive, with the checksum that it verifies', () => {
+  const { run, paste } = openHost('k0s');
+  const data = 'var/lib/k0s/etcd';
+  run(`${writeData(data, toMemberId('a'))} && cp -r ${data} ${data}-rescue`);
+  paste('restore the data');
+  const archive = `${data}-rescue/restore.tar.gz`;
+  expect(run(`tar -tzf ${archive}`)).toBe('etcd-snapshot.db\nk0s.yaml\n');
+  const checksum = run(`tar -xzOf ${archive} etcd-snapshot.db | tail -c 32 | od -An -v -tx1`).replace(/\s/g, '');
+  expect(checksum).toBe(run(`sha256sum < ${data}-rescue/member/snap/db`).slice(0, 64));
+  expect(run('cat calls')).toMatch(new RegExp(`^k0s config create\nk0s restore /\\S+/${archive} `));
+});
+
 test('OpenShift restores the chosen backup, once', () => {
   const { run, paste } = openHost('openshift');
   run(`${writeData('var/lib/etcd', toMemberId('a'))} && cp -r var/lib/etcd var/lib/etcd-rescue`);

@@ -82,7 +82,7 @@ test.each<[string, string, ...Parameters<typeof planQuorum>]>([
   ['--from is behind its WAL', 'refused', { from: makeDataDir('b', 90, { wal: { committed: 105 } }) }],
   ['the data is marked as corrupt', 'unknown', { local: makeDataDir('a', 100, { database: { alarms: ['CORRUPT'] } }) }],
   ['the local member never joined', 'refused', { local: makeDataDir('a', 3, { database: { revision: 0 } }) }],
-  ['k0s gets a plain snapshot', 'refused', { from: makeSnapshot(50) }, { distribution: 'k0s' }],
+  ['k0s gets a plain snapshot', 'fence', { from: makeSnapshot(50) }, { distribution: 'k0s' }],
   [
     'Talos gets a snapshot',
     'copy',

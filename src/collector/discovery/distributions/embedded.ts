@@ -80,7 +80,8 @@ export function findK0sForcedStart(host: HostFiles): ForcedStart | undefined {
 }
 
 export function readK0sConfig(host: HostFiles) {
-  const unitFlags = readFlags(readUnit(host, 'k0scontroller.service')?.args ?? []);
+  const { c, ...flags } = readFlags(readUnit(host, 'k0scontroller.service')?.args ?? []);
+  const unitFlags: EtcdSettings = { ...(c && { config: c }), ...flags };
   const config = unitFlags.config ?? '/etc/k0s/k0s.yaml';
   const read = readHostYaml(host, config);
   const document = read.state === 'value' ? read.value : undefined;

@@ -106,8 +106,11 @@ function describeProcess({ moment }: CauseContext, { pid, startedAt, listeners, 
   return `etcd has been running on this host for ${age} (pid ${pid})${ports}${isIsolated ? ' in its own network namespace' : ''}`;
 }
 
-const describeStart = (subject: string, unusual: readonly string[] = []): string | undefined =>
-  unusual.length === 0 ? undefined : `${subject} was started with ${joinFirstFew(unusual, 4)}`;
+function describeStart(subject: string, unusual: readonly string[] = []): string | undefined {
+  // A long value, such as a list of cipher suites, does not fit on a line.
+  const flags = unusual.map((flag) => (flag.length > 60 ? flag.slice(0, flag.indexOf('=')) : flag));
+  return flags.length === 0 ? undefined : `${subject} was started with ${joinFirstFew(flags, 4)}`;
+}
 
 /** Returns undefined if that depends on what the URL's host name resolves to. */
 function isListening(listeners: readonly string[], url: string): boolean | undefined {

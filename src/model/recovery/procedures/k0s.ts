@@ -2,7 +2,7 @@ import { parseUrlHost } from '../../../util/address.ts';
 import { type Optional, onHost } from '../../core/step.ts';
 import type { RescueHost } from '../evidence.ts';
 import { createStage, type RebuildStageId, type Stage } from '../guide.ts';
-import { type Precondition, requireNoPath, requireStopped } from '../steps/preconditions.ts';
+import { type Precondition, requireNoPath, requirePath, requireStopped } from '../steps/preconditions.ts';
 import { chainCommands, runIfExists, sh, startUnit, toShellPaths, waitForExit } from '../steps/shell.ts';
 import { type GuardedStep, type RescueStep, renderStep } from '../steps/step-record.ts';
 import {
@@ -31,6 +31,7 @@ export function createK0sProcedure(host: RescueHost | undefined): RecoveryProced
   return {
     service,
     addsMember: () => true,
+    addsVoter: true,
     rebuild: (context) => listRestoreStages(root, context),
     remove: (context) => [createLeaveStep(root, context)],
     join: (context) => listJoinSteps(root, context),
@@ -48,46 +49,29 @@ const buildK0s = (root: string, args: string): string =>
 const getResetPrefix = (root: string): string => `${root}-etcd-old`;
 
 function listRestoreStages(root: string, context: RebuildContext): Stage<RebuildStageId>[] {
-  const { self, host, from, hasSnapshot } = context;
+  const { self, host, from } = context;
   const backup = buildK0s(root, `backup --save-path ${toShellPaths(host).workDir}`);
   const isServing = self.sample.status !== undefined && from === undefined;
   const backUpAndStop = { stop: chainCommands(createWorkDir(host), backup, service.stop), scope: 'k0s after a backup' };
   const copy = createCopyStage(context, isServing ? backUpAndStop : service);
-  if (from === undefined && !hasSnapshot)
-    return [
-      copy,
-      createStage('start', `Start etcd on ${self.label} as a new cluster`, [
-        'k0s restores only its own archives, and cannot create one now. To restore an older one, pass it with --from',
-        'To keep this data instead, set spec.storage.etcd.extraArgs.force-new-cluster to "true" in k0s.yaml and start k0s. Then remove the setting and restart k0s before any controller joins. k0s does not support this officially',
-        `etcdoc can neither guard nor undo that. ${context.loss}`,
-      ]),
-    ];
   return [
     copy,
-    createStage('install', 'Restore the k0s backup', [createRestoreStep(root, context)]),
+    createStage('install', 'Restore the data with k0s', [createRestoreStep(root, context)]),
     createStartStage(self, host, service.start),
   ];
 }
 
 function createRestoreStep(root: string, context: RebuildContext): GuardedStep {
-  const { self, host, from, loss } = context;
+  const { self, host, from, loss, hasSnapshot } = context;
   const { data, workDir } = toShellPaths(host);
-  const archive = from ? sh`${from.path}` : `$(ls ${workDir}/k0s_backup_*.tar.gz | tail -1)`;
-  const address = parseUrlHost(self.sample.peerUrls[0] ?? '') ?? '';
+  const hasArchive = from ? from.isPacked : hasSnapshot;
+  const archive = hasArchive ? findArchive(context) : packDatabase(context);
   return renderStep({
     host: self,
     paths: host,
-    requires: [
-      ...listInstallPreconditions(context),
-      { test: `a=${archive}; tar -tzf "$a" > /dev/null`, failure: 'no intact archive' },
-      // The restored member gets the peer address of the archive's configuration.
-      from && {
-        test: sh`! tar -xzOf "$a" k0s.yaml | grep '^ *peerAddress:' | grep -qvwF ${address}`,
-        failure: 'the archive is from another controller',
-      },
-      ...requireRestoreSpace(context, false),
-    ],
+    requires: [...listInstallPreconditions(context), ...archive.requires, ...requireRestoreSpace(context, !hasArchive)],
     commands: [
+      ...archive.commands,
       linkSource(context),
       // The restore needs an empty data directory, which can be a mount point.
       `o=${data}-old-$(date +%s)`,
@@ -95,9 +79,43 @@ function createRestoreStep(root: string, context: RebuildContext): GuardedStep {
       runIfExists(data, `find ${data}/ -mindepth 1 -maxdepth 1 -exec mv -t "$o" {} +`),
       buildK0s(root, `restore "$a" --config-out ${workDir}/k0s.yaml`),
     ],
-    effect: `This moves the data to etcd-old-TIME, and overwrites the certificates and manifests. ${loss}`,
+    effect: `This moves the data to etcd-old-TIME, and ${hasArchive ? 'overwrites' : 'keeps'} the certificates and manifests. ${loss}`,
     undo: undoRebuild,
   });
+}
+
+/** Preconditions and commands that leave the path of an archive for `k0s restore` in `a`. */
+type Archive = { readonly requires: readonly Optional<Precondition>[]; readonly commands: readonly Optional<string>[] };
+
+function findArchive({ self, host, from }: RebuildContext): Archive {
+  const archive = from ? sh`${from.path}` : `$(ls ${toShellPaths(host).workDir}/k0s_backup_*.tar.gz | tail -1)`;
+  const address = parseUrlHost(self.sample.peerUrls[0] ?? '') ?? '';
+  const requires = [
+    { test: `a=${archive}; tar -tzf "$a" > /dev/null`, failure: 'no intact archive' },
+    // The restored member gets the peer address of the archive's configuration.
+    from && {
+      test: sh`! tar -xzOf "$a" k0s.yaml | grep '^ *peerAddress:' | grep -qvwF ${address}`,
+      failure: 'the archive is from another controller',
+    },
+  ];
+  return { requires, commands: [] };
+}
+
+/** k0s needs only a snapshot and its own configuration in the archive. */
+function packDatabase({ host, from }: RebuildContext): Archive {
+  const { workDir } = toShellPaths(host);
+  const database = from ? sh`${from.databasePath}` : `${workDir}/member/snap/db`;
+  const commands = [
+    `w=${workDir}`,
+    'f="$w"/etcd-snapshot.db a="$w"/restore.tar.gz',
+    `cp ${database} "$f"`,
+    // k0s verifies the checksum, which the database of a data directory lacks.
+    from?.database?.checksum !== 'right' &&
+      `env printf "$(sha256sum < "$f" | cut -c1-64 | sed 's/../\\\\x&/g')" >> "$f"`,
+    `${host.k0sConfig === undefined ? 'k0s config create' : sh`cat ${host.k0sConfig}`} > "$w"/k0s.yaml`,
+    'tar -C "$w" -czf "$a" --remove-files etcd-snapshot.db k0s.yaml',
+  ];
+  return { requires: [requirePath(database, from ? 'the snapshot is gone' : 'copy the data first')], commands };
 }
 
 function createLeaveStep(root: string, context: JoinContext): GuardedStep {
@@ -126,7 +144,7 @@ function listJoinSteps(root: string, context: JoinContext): Optional<RescueStep>
     ],
     commands: [buildK0s(root, `install controller --token-file ${tokenFile}`), 'k0s start'],
     remark: 'add the original flags',
-    effect: 'This adds the controller to the cluster.',
+    effect: 'This adds the controller as a voter, which counts toward quorum at once.',
     undo: 'Remove it again.',
   });
   const createToken = buildK0s(root, 'token create --role=controller --expiry=1h');
