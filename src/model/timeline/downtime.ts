@@ -254,7 +254,9 @@ function describeRecovered(downtime: Downtime, { subject, opening }: Subject, wr
     `${isRestart ? 'down' : 'lasted'} ${downtime.preexisting ? 'at least ' : count > 1 ? 'up to ' : ''}${formatWholeSeconds(maxSeconds)}`;
   const length = `for ${qualifyDuration(formatWholeSeconds(maxSeconds), downtime.preexisting)}, until`;
   const ending = times > 1 ? ', last' : isRestart ? '' : ` ${length}`;
-  const recap = { text: `${opening} ${predicate}${ending}` };
+  // The recap is dated at the end of the entry, which can be a later absence without a restart.
+  const last = episodes.slice(-1).filter(({ outcome }) => isRestart && names.size === 1 && outcome !== 'restarted');
+  const recap = { text: `${opening} ${predicate}${last.length > 0 ? `, and was ${nameState(last)} until` : ending}` };
   return { ...buildLabel(short, [version && `now ${version}`, duration, writes], `${short}${manner}`), recap };
 }
 
