@@ -215,7 +215,9 @@ const isLeaderBusy = ({ members }: ClusterView): boolean =>
 
 /** Calls the leader, and another voter if that fails, because the leader may be the member under maintenance. */
 async function callVoter<T>({ getView }: LockContext, call: (memberId: string) => Promise<T>): Promise<T> {
-  const voters = getView().members.filter((member) => isVoter(member) && !isUnavailable(member));
+  const voters = getView().members.filter(
+    (member) => isVoter(member) && !isUnavailable(member) && !member.sample.witness,
+  );
   const rank = (member: MemberView) => (hasIssue(member, 'not-serving') ? 2 : Number(member.role !== 'leader'));
   const [first, second] = voters.toSorted((a, b) => rank(a) - rank(b));
   if (first === undefined) throw new Error('all voters are unreachable');

@@ -4,7 +4,7 @@ import { createClientContext, createMemberClients } from '../collector/transport
 import { type CallResult, tryCall } from '../diagnostics/member-calls.ts';
 import type { ChosenMembers } from '../model/actions/defrag.ts';
 import type { MemberHealth } from '../model/actions/outcome.ts';
-import { findLabelById, isStatusDenied } from '../model/sample/access.ts';
+import { findLabelById, isOutOfReach, isStatusDenied } from '../model/sample/access.ts';
 import { formatStatusError } from '../model/view/alarms.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
 import { toDisposable } from '../system/disposable.ts';
@@ -28,7 +28,10 @@ export async function checkMemberHealth(
     view.members.map(async (member) => {
       const { status, statusError } = member.sample;
       // Skip the read if the status request has just failed, to avoid a second timeout.
-      const failure = { error: statusError?.text ?? 'no response', isDenied: isStatusDenied(member.sample) };
+      const failure = {
+        error: statusError?.text ?? 'no response',
+        isDenied: isStatusDenied(member.sample) || isOutOfReach(member.sample),
+      };
       return toMemberHealth(member, status ? await tryCall({ deadlineMs, signal }, () => read(member)) : failure, view);
     }),
   );

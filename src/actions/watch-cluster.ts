@@ -2,6 +2,7 @@ import { type MemberWatch, watchMembers } from '../collector/poll/watch-members.
 import type { Connection } from '../collector/transport/connection.ts';
 import type { NamedMember } from '../model/actions/plan.ts';
 import { omitMembers } from '../model/actions/preconditions.ts';
+import { isOutOfReach } from '../model/sample/access.ts';
 import type { ClusterSample } from '../model/sample/sample.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
 import { pause } from './pause.ts';
@@ -55,4 +56,4 @@ export async function sampleUntil<T>(
 }
 
 const hasFailedRequest = ({ sample }: MemberView): boolean =>
-  sample.statusError !== undefined || sample.metricsError !== undefined;
+  !isOutOfReach(sample) && (sample.statusError !== undefined || sample.metricsError !== undefined);

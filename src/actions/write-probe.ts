@@ -49,9 +49,14 @@ export async function probeWrites(members: readonly MemberView[], context: Probe
 export const ignoreSlowWrites = (probe: WriteProbe): WriteProbe =>
   new Map([...probe].map(([id, result]) => [id, typeof result === 'object' && 'slow' in result ? 'stored' : result]));
 
-/** The members that a drain relies on. A write through a failed one would only delay the answer. */
-export const listRemainingMembers = ({ members }: ClusterView, leavingId: string | undefined): readonly MemberView[] =>
-  members.filter((member) => member.id !== leavingId && explainIneligibility(member) === undefined);
+/**
+ * The members that a drain relies on. A write through a failed one would only delay the answer. Those that cannot be
+ * called store the writes that go through the leaving member.
+ */
+export function listRemainingMembers({ members }: ClusterView, leavingId: string | undefined): readonly MemberView[] {
+  const needsLeaving = members.some(({ id, indirect }) => id !== leavingId && indirect);
+  return members.filter((member) => (member.id !== leavingId || needsLeaving) && !explainIneligibility(member));
+}
 
 /** Replaces the evidence from earlier samples by the result of a probe. A member without an API cannot be probed. */
 export const applyProbe = (view: ClusterView, probe: WriteProbe): ClusterView => ({

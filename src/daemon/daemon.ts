@@ -8,7 +8,7 @@ import {
   type NotificationBatch,
 } from '../model/alerts/notifier.ts';
 import { createMonitor, type Monitor, type MonitorOptions } from '../model/monitor.ts';
-import { getAccess, isStatusDenied, isUnstarted, seesLeader } from '../model/sample/access.ts';
+import { getAccess, isOutOfReach, isStatusDenied, isUnstarted, seesLeader } from '../model/sample/access.ts';
 import type { ClusterSample, ErrorKind } from '../model/sample/sample.ts';
 import type { Alert } from '../model/view/finding.ts';
 import { incrementCount } from '../util/collections.ts';
@@ -219,7 +219,7 @@ function createCounters(sources: Pick<DaemonOptions, 'lines' | 'getOutputCounts'
 /** Ignores metrics errors of remote members, because some distributions serve metrics only on loopback. */
 function listErrorKinds({ members, endpoints }: ClusterSample, localId: string | undefined): readonly ErrorKind[] {
   const memberErrors = members.flatMap((member) => {
-    if (isUnstarted(member)) return [];
+    if (isUnstarted(member) || isOutOfReach(member)) return [];
     const { id, statusError, metricsError } = member;
     // A metrics-only member always has a status error, which does not count.
     if (statusError && (getAccess(member) === 'down' || isStatusDenied(member))) return statusError.kind;

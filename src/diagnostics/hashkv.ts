@@ -1,8 +1,17 @@
 import { isAlarmActive } from '../model/view/alarms.ts';
+import { listOutOfReach } from '../model/view/members.ts';
 import type { MemberView } from '../model/view/view.ts';
 import { joinLabels, plural } from '../util/format.ts';
 import type { Conclusion, DiagnosticContext, MemberDiagnostic } from './diagnostic.ts';
-import { type CallResult, callEachMember, joinResultLabels, type MemberResult, tryCall } from './member-calls.ts';
+import {
+  addUncalledMembers,
+  type CallResult,
+  callEachMember,
+  joinResultLabels,
+  listMembersToCall,
+  type MemberResult,
+  tryCall,
+} from './member-calls.ts';
 
 type Hash = { readonly hash: number; readonly hashRevision: bigint; readonly compactRevision: bigint };
 
@@ -36,7 +45,7 @@ export const hashKvDiagnostic: MemberDiagnostic<HashKvData> = {
   help: 'Compares the hash of the whole keyspace at one revision. Each member reads its database once, which takes seconds per GiB.',
   examples: [['Compare the hashes of all voters', 'etcdoc diagnose hashkv']],
   async *run(context) {
-    const voters = context.view.members.filter((member) => member.role !== 'learner' && member.role !== 'unstarted');
+    const voters = listMembersToCall(context.view).filter(({ role }) => role !== 'learner');
     const revisions = yield* callEachMember(voters, context, (member) =>
       tryCall(context, () => fetchRevision(member, context)),
     );
@@ -54,6 +63,12 @@ export const hashKvDiagnostic: MemberDiagnostic<HashKvData> = {
     if (!hashes) return undefined;
     const failed = revisions.filter(({ value }) => value.error !== undefined);
     const conclusion = conclude(revision, [...hashes, ...failed] as HashResult[], context);
+    // Matching hashes prove nothing about a member that was not queried.
+    if (listOutOfReach(context.view.members).length > 0)
+      return addUncalledMembers(
+        { ...conclusion, verdict: conclusion.verdict === 'ok' ? 'unknown' : conclusion.verdict },
+        context.view,
+      );
     return conclusion.verdict === 'ok' && isAlarmActive(context.view, 'CORRUPT')
       ? checkLostWrites(conclusion, revisions)
       : conclusion;

@@ -2,9 +2,17 @@ import type { Level } from '../model/core/severity.ts';
 import type { StatusSample } from '../model/sample/sample.ts';
 import { formatStatusError } from '../model/view/alarms.ts';
 import type { MemberView } from '../model/view/view.ts';
-import { formatSeconds } from '../util/format.ts';
+import { formatSeconds, plural } from '../util/format.ts';
 import type { Conclusion, Diagnostic, DiagnosticContext } from './diagnostic.ts';
-import { type CallResult, callEachMember, joinResultLabels, type MemberResult, tryCall } from './member-calls.ts';
+import {
+  addUncalledMembers,
+  type CallResult,
+  callEachMember,
+  joinResultLabels,
+  listMembersToCall,
+  type MemberResult,
+  tryCall,
+} from './member-calls.ts';
 
 type MemberHealth = {
   readonly status: CallResult<StatusSample>;
@@ -38,9 +46,9 @@ export const healthDiagnostic: Diagnostic<HealthData> = {
   help: 'Sends each member a Status call, a serializable read and a linearizable read (one round of heartbeats each). No key is read. If Status is denied, it requests the alarm list (one raft entry each).',
   examples: [['Test every member', 'etcdoc diagnose health']],
   async *run(context) {
-    const started = context.view.members.filter((member) => member.role !== 'unstarted');
+    const started = listMembersToCall(context.view);
     const results = yield* callEachMember(started, context, (member) => probeMember(member, context));
-    return results && conclude(results, context);
+    return results && addUncalledMembers(conclude(results, context), context.view);
   },
 };
 
@@ -67,7 +75,14 @@ function conclude(results: readonly MemberResult<MemberHealth>[], { view }: Diag
   const reached = results.filter(({ value }) => value.errors !== undefined || value.serializable.value !== undefined);
   return {
     verdict: decideVerdict(reached.length, unhealthy.length, rejecting.length, unstarted.length),
-    summary: summarize(results.length, reached.length, unhealthy, rejecting, unstarted.length),
+    summary: summarize(
+      results,
+      view.members.length - unstarted.length,
+      reached.length,
+      unhealthy,
+      rejecting,
+      unstarted.length,
+    ),
     table: {
       columns: ['MEMBER', 'STATUS', 'LOCAL READ', 'LEADER READ', 'ERRORS'],
       rows: results.map(({ member, value }) => [
@@ -120,6 +135,7 @@ function decideVerdict(reached: number, unhealthy: number, rejecting: number, un
 }
 
 function summarize(
+  results: readonly MemberResult<MemberHealth>[],
   total: number,
   reached: number,
   unhealthy: readonly MemberResult<MemberHealth>[],
@@ -131,7 +147,8 @@ function summarize(
     return reached === 0 ? 'all members are unreachable' : `${joinResultLabels(unhealthy)}: not healthy`;
   if (rejecting.length > 0) return `${joinResultLabels(rejecting)}: health unknown, access denied`;
   const others = unstarted > 0 ? `; ${unstarted} never started` : '';
-  const subject = total === 1 ? 'the only member serves' : `all ${total} members serve`;
+  const all = total === 1 ? 'the only member serves' : `all ${total} members serve`;
+  const subject = results.length < total ? `${joinResultLabels(results)} ${plural(results, 'serves', 'serve')}` : all;
   return `${subject} serializable and linearizable reads${others}`;
 }
 

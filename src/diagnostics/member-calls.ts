@@ -1,10 +1,11 @@
 import { EtcdError } from '../collector/transport/etcd-error.ts';
-import { isStatusDenied } from '../model/sample/access.ts';
+import { isOutOfReach, isStatusDenied } from '../model/sample/access.ts';
+import { explainOutOfReach, listOutOfReach } from '../model/view/members.ts';
 import type { MemberRole, MemberView } from '../model/view/view.ts';
 import { awaitWithTimeout } from '../system/deadline.ts';
 import { errorMessage } from '../text/errors.ts';
-import { plural } from '../util/format.ts';
-import { createProgress, type DiagnosticContext, type Progress } from './diagnostic.ts';
+import { joinLabelsWithCommas, plural } from '../util/format.ts';
+import { type Conclusion, createProgress, type DiagnosticContext, type Progress } from './diagnostic.ts';
 
 /** `isDenied` means that the member responded but rejected the credentials. */
 export type CallResult<T> =
@@ -21,6 +22,21 @@ export async function tryCall<T>(
   } catch (error) {
     return { error: errorMessage(error), isDenied: error instanceof EtcdError && error.kind === 'auth' };
   }
+}
+
+/** The started members, except for those with a private port or for which etcdoc lacks credentials. */
+export const listMembersToCall = ({ members }: DiagnosticContext['view']): readonly MemberView[] =>
+  members.filter(({ role, sample }) => role !== 'unstarted' && !isOutOfReach(sample));
+
+/** Adds the members that `listMembersToCall` leaves out to a conclusion. */
+export function addUncalledMembers<Data>(
+  conclusion: Conclusion<Data>,
+  view: DiagnosticContext['view'],
+): Conclusion<Data> {
+  const hidden = listOutOfReach(view.members);
+  if (hidden.length === 0) return conclusion;
+  const summary = `${conclusion.summary}; not queried: ${joinLabelsWithCommas(hidden)}`;
+  return { ...conclusion, summary, notes: [...conclusion.notes, `${explainOutOfReach(hidden)}.`] };
 }
 
 export type MemberResult<T> = { readonly member: MemberView; readonly value: T };

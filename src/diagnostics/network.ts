@@ -7,7 +7,13 @@ import { awaitWithTimeout } from '../system/deadline.ts';
 import { errorMessage } from '../text/errors.ts';
 import { formatSeconds, orDash, plural } from '../util/format.ts';
 import type { Conclusion, Diagnostic, DiagnosticContext } from './diagnostic.ts';
-import { callEachMember, joinResultLabels, type MemberResult } from './member-calls.ts';
+import {
+  addUncalledMembers,
+  callEachMember,
+  joinResultLabels,
+  listMembersToCall,
+  type MemberResult,
+} from './member-calls.ts';
 
 /** The durations of the Status calls, and of the fastest linearizable read (which learners reject). */
 type RoundTrips = {
@@ -45,10 +51,10 @@ export const networkDiagnostic: Diagnostic<NetworkData> = {
   help: `Sends each member ${statusCalls} Status calls and ${readCalls} linearizable reads (one round of heartbeats each; no key is read), and shows the peer RTTs that the members measured.`,
   examples: [['Measure the round trips', 'etcdoc diagnose network']],
   async *run(context) {
-    const started = context.view.members.filter((member) => member.role !== 'unstarted');
+    const started = listMembersToCall(context.view);
     const enqueue = createSerialQueue();
     const results = yield* callEachMember(started, context, (member) => measureRtt(member, context, enqueue));
-    return results && conclude(results, context.view);
+    return results && addUncalledMembers(conclude(results, context.view), context.view);
   },
 };
 

@@ -69,6 +69,7 @@ const missingByAccess: Readonly<Record<Exclude<Access, 'down'>, string>> = {
   full: 'nothing',
   'api-only': 'no disk latency, RTT or rates',
   'metrics-only': 'no Status (revision, indexes, alarms)',
+  indirect: 'no Status and no metrics',
 };
 const accessChecks = new Set<CheckId>(['member-down', 'member-unstarted', 'metrics-unavailable']);
 

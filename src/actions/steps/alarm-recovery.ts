@@ -2,10 +2,10 @@ import { streamEvents } from '../../diagnostics/diagnostic.ts';
 import { hashKvDiagnostic } from '../../diagnostics/hashkv.ts';
 import { writersDiagnostic } from '../../diagnostics/writers.ts';
 import type { CompareStep, DisarmStep, GrowthStep, TryWriteStep } from '../../model/actions/plan.ts';
-import { describeDataGrowth } from '../../model/actions/space.ts';
+import { describeDataGrowth, explainRemainingAlarm, listDisarmable } from '../../model/actions/space.ts';
+import { pickLeaderOrVoter } from '../../model/causes/evidence.ts';
 import { gatewayWriter } from '../../model/sample/writes-sample.ts';
 import { formatAlarmTypes, isAlarmActive } from '../../model/view/alarms.ts';
-import { isVoter } from '../../model/view/quorum.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { describeWriteTarget, type WriterView } from '../../model/view/writes-view.ts';
 import { errorMessage } from '../../text/errors.ts';
@@ -23,7 +23,7 @@ import {
 export const runCompareStep: RunStep<CompareStep> = async function* (_, context) {
   const started = performance.now();
   const { view, client, deadlineMs } = context;
-  const { members } = await client(view.members.find(isVoter)?.id ?? '').memberList(deadlineMs);
+  const { members } = await client(pickLeaderOrVoter(view)?.id ?? '').memberList(deadlineMs);
   if (members.some(({ id, learner }) => !learner && !view.members.some((member) => member.id === id)))
     throw new FatalStepError('the data cannot be compared, because not all voters are queried: remove --no-expand');
   const run = hashKvDiagnostic.run({ ...context, signal: context.cancelled, confirmed: false, load: {} });
@@ -44,28 +44,29 @@ export const runDisarmStep: RunStep<DisarmStep> = async function* ({ alarms }, c
   const started = performance.now();
   yield toProgress(`disarming ${formatAlarmTypes(alarms)}`);
   let latest = view;
-  let leaderId = '';
+  let contactId = '';
   let active = alarms;
   while (true) {
     let problem: string | undefined;
-    leaderId = latest.leader.id ?? leaderId;
+    contactId = pickLeaderOrVoter(latest)?.id ?? contactId;
     for (const type of active)
-      for (const { memberId } of latest.alarms.filter((alarm) => alarm.type === type))
-        await writer(leaderId)
+      for (const { memberId } of listDisarmable(latest, type))
+        await writer(contactId)
           .disarm(type, memberId, deadlineMs)
           .catch((error) => {
             problem = errorMessage(error);
           });
     latest = await refresh();
-    active = active.filter((type) => isAlarmActive(latest, type));
+    active = active.filter((type) => listDisarmable(latest, type).length > 0);
     const [first] = active;
     if (first === undefined) break;
     if (cancelled.aborted) throw new StepStoppedError(`the ${first} alarm is still active`);
     if (performance.now() - started > disarmTimeoutMs)
       throw new Error(problem ?? `the ${first} alarm is back${first === 'NOSPACE' ? ': a member is still full' : ''}`);
   }
-  const text = `${formatAlarmTypes(alarms)} ${plural(alarms, 'is', 'are')} disarmed`;
-  return { text, seconds: getElapsedSeconds(started) };
+  const stopReason = explainRemainingAlarm(latest);
+  const text = `${formatAlarmTypes(alarms)} ${plural(alarms, 'is', 'are')} disarmed${stopReason ? ' for this host' : ''}`;
+  return { text, seconds: getElapsedSeconds(started), stopReason };
 };
 
 /** The key has a lease, so it expires even if etcdoc is killed. */
@@ -74,7 +75,7 @@ const leaseSeconds = 60;
 
 export const runTryWriteStep: RunStep<TryWriteStep> = async function* (_, { writer, view, deadlineMs }) {
   yield toProgress('writing a key');
-  const { grantLease, put, revokeLease } = writer(view.leader.id ?? '');
+  const { grantLease, put, revokeLease } = writer(pickLeaderOrVoter(view)?.id ?? '');
   const lease = await grantLease(leaseSeconds, deadlineMs);
   try {
     const seconds = await put({ key: testKey, value: new Uint8Array(), lease }, deadlineMs);
@@ -100,6 +101,8 @@ export const runGrowthStep: RunStep<GrowthStep> = async function* ({ seconds }, 
   if (context.cancelled.aborted) throw new Error('watching the writes was interrupted');
   if (firstFull === undefined)
     return { text: `${describeDataGrowth(first, last)}; ${text}`, seconds: (last.at - first.at) / 1000 };
+  const otherHost = explainRemainingAlarm(firstFull);
+  if (otherHost !== undefined) throw new FatalStepError(otherHost);
   const after = firstFull === first ? 'already' : `after ${formatDuration((firstFull.at - first.at) / 1000)}`;
   const detail = writer === undefined ? 'writers cannot be identified while all writes are rejected' : text;
   throw new FatalStepError(

@@ -1,11 +1,12 @@
 import type { StepOutcome } from '../../model/actions/outcome.ts';
 import type { WaitUntilSafeStep } from '../../model/actions/plan.ts';
+import { pickLeaderOrVoter } from '../../model/causes/evidence.ts';
 import { formatStep, isPresent } from '../../model/core/step.ts';
 import { timings } from '../../model/core/timings.ts';
+import { getLinkDetectionSeconds } from '../../model/history/peer-traffic.ts';
 import { answerLabels, assessDrain, type DrainAssessment } from '../../model/maintenance/can-drain.ts';
 import { suggestIgnoreFlag } from '../../model/maintenance/condition-text.ts';
 import { describeUnseenLinks } from '../../model/maintenance/peer-links.ts';
-import { getLinkDetectionSeconds } from '../../model/metrics/silent-links.ts';
 import { hasIssue } from '../../model/view/member-state.ts';
 import { isVoter } from '../../model/view/quorum.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
@@ -97,7 +98,7 @@ async function consultWaitList(
   waitList: ReturnType<typeof createWaitList>,
 ): Promise<readonly string[] | undefined> {
   const cordoned = view.members.filter((voter) => isVoter(voter) && voter.sample.node?.cordoned);
-  const via = view.leader.id;
+  const via = view.leader.id && pickLeaderOrVoter(view)?.id;
   if (via === undefined || cordoned.every(({ id }) => id === member.id)) return undefined;
   if (cordoned.some(({ id }) => id === member.id)) await waitList.join(via);
   return waitList.list(via);

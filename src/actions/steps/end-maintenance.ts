@@ -27,7 +27,7 @@ export const runBackStep: RunStep<WaitForRestartStep> = async function* (step, c
     if (state === undefined) {
       // `--since` can match a restart from before the approval, which must not release the lock.
       if (stored && spentLock) await lock.release(stored).catch(() => undefined);
-      return { text: `${member.label} is back and caught up`, seconds: elapsed() };
+      return { text: describeBack(current), seconds: elapsed() };
     }
     if (cancelled.aborted) throw new Error(state);
     if (!step.hasExplicitTimeout && hasWaitedEnough(current, elapsed()))
@@ -38,6 +38,9 @@ export const runBackStep: RunStep<WaitForRestartStep> = async function* (step, c
     yield { kind: 'progress', text: `waiting for ${member.label}: ${state}`, blockedBy: state };
   }
 };
+
+const describeBack = ({ label, indirect }: MemberView): string =>
+  `${label} is back${indirect ? '; its lag is not visible from here' : ' and caught up'}`;
 
 /** `spentLock` is the member's lock, if it has restarted since that approval. */
 function hasRestartedInTime(member: MemberView, step: WaitForRestartStep, spentLock?: MaintenanceLock): boolean {
@@ -57,7 +60,7 @@ const describeMissing = (member: MemberView, hasRestarted: boolean): string | un
   hasRestarted ? member.shortfall && describeShortfall(member.shortfall, member.label) : describeNoRestart(member);
 
 const describeNotReady = (member: MemberView): string | undefined =>
-  explainIneligibility(member) ?? (isCaughtUp(member) ? undefined : describeLagging([member]));
+  explainIneligibility(member) ?? (member.indirect || isCaughtUp(member) ? undefined : describeLagging([member]));
 
 function describeNoRestart({ label, lastOutcome }: MemberView): string {
   if (lastOutcome === undefined) return `${label} has not gone down yet`;

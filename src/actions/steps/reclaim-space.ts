@@ -5,6 +5,7 @@ import type { ActionEvent } from '../../model/actions/outcome.ts';
 import type { CompactStep, DefragmentStep, NamedMember } from '../../model/actions/plan.ts';
 import { explainStillFull } from '../../model/actions/space.ts';
 import { countEntriesBehind, explainIneligibility, isCaughtUp } from '../../model/maintenance/voter-problems.ts';
+import { listOutOfReach } from '../../model/view/members.ts';
 import { isVoter } from '../../model/view/quorum.ts';
 import { waitAtMost } from '../../system/deadline.ts';
 import { errorMessage } from '../../text/errors.ts';
@@ -27,7 +28,8 @@ import { checkFreeSpace } from '../disk-space.ts';
  */
 export const runCompactStep: RunStep<CompactStep> = async function* (step, context) {
   const { client, writer, view, options, deadlineMs, cancelled } = context;
-  const voters = view.members.filter(isVoter);
+  const hidden = listOutOfReach(view.members.filter(isVoter));
+  const voters = view.members.filter((member) => isVoter(member) && !hidden.includes(member));
   const started = performance.now();
   const readLatestRevision = async () =>
     (await withRootHint(client(voters[0]?.id ?? '').read('linearizable', deadlineMs))).revision;
@@ -54,7 +56,8 @@ export const runCompactStep: RunStep<CompactStep> = async function* (step, conte
   }
   const seconds = getElapsedSeconds(started);
   const text = `compacted to revision ${formatInteger(revision)} in ${formatSeconds(seconds)}`;
-  const caveat = unconfirmed.length === 0 ? '' : `; ${joinLabels(unconfirmed)} could still be removing old revisions`;
+  const busy = [...unconfirmed, ...hidden];
+  const caveat = busy.length === 0 ? '' : `; ${joinLabels(busy)} could still be removing old revisions`;
   return {
     text: text + failures.join('') + caveat,
     seconds,

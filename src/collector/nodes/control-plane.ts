@@ -1,6 +1,6 @@
 import { isMaintenanceLikely } from '../../model/history/cordoned-nodes.ts';
 import { leaseReadDelayMs } from '../../model/history/lease-renewals.ts';
-import { seesLeader } from '../../model/sample/access.ts';
+import { hasPrivatePort, seesLeader } from '../../model/sample/access.ts';
 import type { ComponentKind, ComponentLease, ControlPlaneSample } from '../../model/sample/kubernetes-sample.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
 import { waitAtMost } from '../../system/deadline.ts';
@@ -16,6 +16,12 @@ import { decodeObjectName, openShiftPrefix, type ReadValues } from './node-keys.
 import { createNodeRoles } from './node-roles.ts';
 import { deniedBackoffMs } from './read-nodes.ts';
 
+export type ControlPlaneOptions = Pick<ControlPlaneSample, 'isOnEveryMember'> & {
+  readonly hasAllMembers: boolean;
+  /** Without nodes, only a lease shows that etcd belongs to Kubernetes. */
+  readonly hasNodes?: boolean | undefined;
+};
+
 type StoredLeases = {
   /** Wall clock, in ms. */
   readonly readAt: number;
@@ -27,7 +33,7 @@ type StoredLeases = {
 };
 
 /** The operator waits for these leases after each reboot. */
-const intervalMs = { normal: leaseReadDelayMs, maintenance: 5000 };
+const intervalMs = { normal: leaseReadDelayMs, maintenance: 5000, withoutKubernetes: 60_000 };
 /** How long a sample waits for its read. The first waits longer, because one-shot commands take no other. */
 const waitMs = { first: 1000, later: 100 };
 /** A result is dropped when its refresh is this much overdue. */
@@ -37,7 +43,8 @@ const staleAfterMs = 30_000;
  * Adds the state of the Kubernetes control plane, stored under `prefix`, to the samples of one cluster. Members are
  * compared with nodes only if the samples have all members. `probe` looks for an etcd on a node without a member.
  */
-export function createControlPlane(prefix: string, hasAllMembers: boolean, probe: EtcdProbe = async () => false) {
+export function createControlPlane(prefix: string, options: ControlPlaneOptions, probe: EtcdProbe = async () => false) {
+  const { hasAllMembers, isOnEveryMember, hasNodes = true } = options;
   const roles = createNodeRoles(prefix);
   const memberless = createMemberlessNodes(prefix, probe);
   let stored: StoredLeases | undefined;
@@ -45,11 +52,14 @@ export function createControlPlane(prefix: string, hasAllMembers: boolean, probe
   /** Monotonic ms. */
   let dueAt = 0;
   let isBusy = false;
+  let isKubernetes = hasNodes;
 
   const readAll = async (read: ReadValues, sample: ClusterSample) => {
     const { at, mono, members } = sample;
     isBusy = true;
-    dueAt = mono + (isMaintenanceLikely(sample) ? intervalMs.maintenance : intervalMs.normal);
+    // The lease of an API server is the only proof that a member with a private port serves its clients.
+    const isUrgent = isMaintenanceLikely(sample) || members.some(hasPrivatePort);
+    dueAt = mono + (isUrgent ? intervalMs.maintenance : intervalMs.normal);
     const backOffIfDenied = (error: unknown): undefined => {
       if (isDenied(error)) dueAt = mono + deniedBackoffMs;
     };
@@ -60,13 +70,22 @@ export function createControlPlane(prefix: string, hasAllMembers: boolean, probe
         : `leases cannot be read: ${errorMessage(error)}`;
       return backOffIfDenied(error);
     });
+    isKubernetes ||= stored !== undefined && stored.leases.size > 0;
+    if (!isKubernetes && !isOnEveryMember) dueAt = Math.max(dueAt, mono + intervalMs.withoutKubernetes);
     if (stored?.hasUnreadable) problem = 'leases are encrypted in etcd, or in an unknown format';
     const select = (isAddress: boolean) =>
       [...(stored?.leases ?? [])].flatMap(([key, { lease }]) =>
         stored?.addressKeys.has(key) === isAddress ? lease : [],
       );
     const addressLeases = stored?.addressKeys.size ? select(true) : undefined;
-    last = { ...last, readAt: at, leases: select(false), addressLeases, problem: problem && shorten(problem) };
+    last = {
+      ...last,
+      readAt: at,
+      leases: select(false),
+      addressLeases,
+      problem: problem && shorten(problem),
+      ...(isOnEveryMember && { isOnEveryMember }),
+    };
     // Node roles are irrelevant to an external etcd.
     const memberNodes = hasAllMembers ? members.flatMap(({ node }) => node?.name ?? []) : [];
     const roleNodes =
@@ -78,7 +97,7 @@ export function createControlPlane(prefix: string, hasAllMembers: boolean, probe
   return async (sample: ClusterSample, readers: NodeReaders): Promise<ClusterSample> => {
     const read = isBusy || sample.mono < dueAt ? undefined : pickReader(sample, readers);
     if (read !== undefined) await waitAtMost(readAll(read, sample), last === undefined ? waitMs.first : waitMs.later);
-    if (last === undefined || sample.mono > dueAt + staleAfterMs) return sample;
+    if (last === undefined || !isKubernetes || sample.mono > dueAt + staleAfterMs) return sample;
     const { roleNodes } = last;
     const controlPlane = roleNodes?.memberless ? { ...last, roleNodes: memberless.addProbes(roleNodes) } : last;
     return { ...sample, controlPlane };

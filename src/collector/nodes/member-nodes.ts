@@ -4,9 +4,10 @@ import { guessNodeNames, type MemberNode } from '../../model/sample/kubernetes-s
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
 import type { NodeState } from '../etcd-files/kubernetes-objects.ts';
 import type { WalListener } from '../wal/write-counter.ts';
-import { createControlPlane } from './control-plane.ts';
+import { type ControlPlaneOptions, createControlPlane } from './control-plane.ts';
 import { probeEtcdTwice } from './memberless-nodes.ts';
 import { createNodeCache, guardReader, type LastNodeRead, type NodeReaders } from './node-cache.ts';
+import { defaultPrefix } from './node-keys.ts';
 import { createNodePods } from './node-pods.ts';
 import { createNodeWalTracker } from './node-wal-tracker.ts';
 import { findEtcdTrouble, type PodSource } from './pod-scan.ts';
@@ -18,7 +19,7 @@ type AddWrites = (sample: ClusterSample, listener: WalListener) => Promise<Clust
 
 export type NodeOptions = {
   /** Also reads the control plane; see `createControlPlane`. */
-  readonly controlPlane?: { readonly hasAllMembers: boolean } | undefined;
+  readonly controlPlane?: ControlPlaneOptions | undefined;
   /** Follows the pods of cordoned nodes, and reads the reboot events of all nodes. */
   readonly followsPods?: boolean | undefined;
 };
@@ -46,7 +47,7 @@ function createClusterNodes(addWrites: AddWrites, { controlPlane, followsPods }:
   const cache = createNodeCache(followsPods);
   const schedule = createReadSchedule();
   const walTracker = createNodeWalTracker((key, value) => pods?.onPut(key, value));
-  let addControlPlane: ReturnType<typeof createControlPlane> | undefined;
+  let plane: { prefix: string | undefined; add: ReturnType<typeof createControlPlane> } | undefined;
   let previousMembers: readonly MemberSample[] = [];
   let pods: ReturnType<typeof createNodePods> | undefined;
 
@@ -109,10 +110,14 @@ function createClusterNodes(addWrites: AddWrites, { controlPlane, followsPods }:
     await updatePods(sample, readers, listener.activity.hasGap);
     const members = sample.members.map(addNode);
     previousMembers = members;
-    const prefix = cache.last()?.prefix;
-    if (prefix === undefined || controlPlane === undefined) return { ...sample, members };
-    addControlPlane ??= createControlPlane(prefix, controlPlane.hasAllMembers, probeEtcdTwice);
-    return addControlPlane({ ...sample, members }, readers);
+    const last = cache.last();
+    if (last === undefined || controlPlane === undefined) return { ...sample, members };
+    const { prefix = plane?.prefix } = last;
+    if (plane === undefined || plane.prefix !== prefix) {
+      const options = { ...controlPlane, hasNodes: prefix !== undefined };
+      plane = { prefix, add: createControlPlane(prefix ?? defaultPrefix, options, probeEtcdTwice) };
+    }
+    return plane.add({ ...sample, members }, readers);
   };
 }
 

@@ -7,10 +7,11 @@ import type { KeyRange } from '../transport/grpc/rpcs.ts';
 /** Reads keys from one member's local data. */
 export type ReadValues = (request: ValuesRequest) => ReturnType<EtcdClient['values']>;
 
+export const defaultPrefix = '/registry';
 export const openShiftPrefix = '/kubernetes.io';
 
 /** The API server's storage prefix: the default, and OpenShift's. */
-export const nodePrefixes: readonly string[] = ['/registry', openShiftPrefix];
+export const nodePrefixes: readonly string[] = [defaultPrefix, openShiftPrefix];
 
 export const nodeLeaseNamespace = 'kube-node-lease';
 

@@ -1,3 +1,4 @@
+import { getDistributionProfile } from '../../model/commands/distributions.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
 import { type IsServerName, matchPolledServerNames } from '../etcd-files/server-names.ts';
 import { createMemberNodes } from '../nodes/member-nodes.ts';
@@ -23,7 +24,12 @@ export function createClusterContent(connection: LocalConnection, readsAll: bool
     return { ...sample, members, writes };
   };
 
-  const controlPlane = readsAll ? { hasAllMembers: connection.expand } : undefined;
+  const controlPlane = readsAll
+    ? {
+        hasAllMembers: connection.expand,
+        isOnEveryMember: getDistributionProfile(connection.distribution).hasPrivatePorts,
+      }
+    : undefined;
   const nodes = connection.skipNodes ? undefined : createMemberNodes(addWrites, { controlPlane, followsPods });
   const toNodeReader = ({ id, client }: VoterClient): [string, ReadValues] => [
     id,

@@ -19,6 +19,8 @@ type PollRequest = {
   /** Candidate URLs, best first. */
   readonly addresses: readonly string[];
   readonly deadlineAt: number;
+  /** The member is expected to serve no clients at these addresses. */
+  readonly isPrivate?: boolean | undefined;
 };
 
 type StatusResult = { status: StatusSample } | { statusError: SampleError };
@@ -46,6 +48,7 @@ export function createMemberPoll(context: MemberPollContext) {
   let preferred: string | undefined;
   let failures = 0;
   let activeEndpoint: string | undefined;
+  let lastFailure: { readonly mono: number; readonly statusError: SampleError } | undefined;
 
   const requestStatus = async (endpoint: string, request: PollRequest): Promise<StatusSample> => {
     const { deadlineAt } = request;
@@ -79,6 +82,8 @@ export function createMemberPoll(context: MemberPollContext) {
   };
 
   const pollStatus = async (request: PollRequest): Promise<StatusResult> => {
+    if (request.isPrivate && lastFailure && performance.now() - lastFailure.mono < privateRetryMs)
+      return { statusError: lastFailure.statusError };
     const order = orderAddresses(request.addresses, preferred, failures);
     let failure: SampleError | undefined;
     for (const endpoint of order) {
@@ -99,7 +104,9 @@ export function createMemberPoll(context: MemberPollContext) {
     activeEndpoint = undefined;
     failures += 1;
     if (failures >= maxFailures) preferred = undefined;
-    return { statusError: failure ?? { kind: 'other', text: describeMissingAddress(request.member) } };
+    const statusError = failure ?? { kind: 'other', text: describeMissingAddress(request.member) };
+    lastFailure = { mono: performance.now(), statusError };
+    return { statusError };
   };
 
   return {
@@ -121,10 +128,14 @@ export function createMemberPoll(context: MemberPollContext) {
         derived.push(...local.map((name) => `http://${name}:2381/metrics`));
         const hosts = collectMemberHosts(member, addresses);
         const configured = metricsUrls.listForMember(member.id, hosts);
-        return [...new Set([...configured, ...derived, ...metricsUrls.listUnread(hosts)])];
+        const urls = [...new Set([...configured, ...derived, ...metricsUrls.listUnread(hosts)])];
+        return request.isPrivate ? urls.filter((url) => !addresses.includes(new URL(url).origin)) : urls;
       };
       const daemonUrls = () => peerDaemons?.listUrls(member, preferred ?? addresses[0], preferred !== undefined) ?? [];
-      const isUp = pendingStatus.then((result) => 'status' in result || isRefusal(result.statusError));
+      // A private port says nothing about the member, so its other pages and its daemon are tried.
+      const isUp = pendingStatus.then(
+        (result) => request.isPrivate || 'status' in result || isRefusal(result.statusError),
+      );
       const getEndpoint = () => preferred ?? addresses[0];
       const metricsRequest = { id: member.id, clusterId, directUrls, daemonUrls, isUp, getEndpoint, deadlineAt };
       const [result, scraped] = await Promise.all([pendingStatus, source?.read(metricsRequest)]);
@@ -149,6 +160,8 @@ export function createMemberPoll(context: MemberPollContext) {
 const failoverErrors = new Set<SampleError['kind']>(['refused', 'dns', 'other', 'cluster-mismatch']);
 
 const maxFailures = 3;
+/** A private port is tried now and then, in case it is open after all. */
+const privateRetryMs = 30_000;
 
 /** Without a preferred address the order rotates, because one unresponsive address uses up the whole deadline. */
 function orderAddresses(addresses: readonly string[], preferred: string | undefined, failures: number): string[] {

@@ -9,11 +9,13 @@ import { createEtcdClient, type EtcdClient, type ListedMember } from '../transpo
 import type { KnownCluster } from './known-cluster.ts';
 import { createMemberPoll, type MemberPoll } from './member-poll.ts';
 import type { MetricsUrls } from './metrics-urls.ts';
+import type { PrivatePorts } from './private-ports.ts';
 import { createSharedAddresses } from './shared-addresses.ts';
 import { createSharedPages } from './shared-pages.ts';
 
 type MemberPollsContext = {
   readonly cluster: KnownCluster;
+  readonly privatePorts: PrivatePorts;
   readonly endpoints: readonly string[];
   readonly clientContext: ClientContext;
   /** If undefined, no metrics are read. */
@@ -64,9 +66,11 @@ export function createMemberPolls(context: MemberPollsContext) {
 
   const rounds = createPollRounds(async (member, deadlineAt) => {
     const pinned = shared.getPinned(member.id);
-    const addresses = pinned === undefined ? cluster.addresses(member) : [pinned.endpoint];
+    const addresses = pinned === undefined ? context.privatePorts.listAddresses(member) : [pinned.endpoint];
     const memberPoll = getOrCreate(polls, member.id, () => openPoll(member.id));
-    const sample = await memberPoll.poll({ member, clusterId: cluster.clusterId() ?? '', addresses, deadlineAt });
+    const request = { member, clusterId: cluster.clusterId() ?? '', addresses, deadlineAt };
+    const sample = await memberPoll.poll({ ...request, isPrivate: context.privatePorts.isPrivate(member) });
+    context.privatePorts.recordPoll(sample);
     context.onPolled(sample, findClient(member.id));
     return sample;
   });

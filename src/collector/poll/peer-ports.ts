@@ -1,4 +1,4 @@
-import { hasResponded, seesLeader } from '../../model/sample/access.ts';
+import { hasPrivatePort, hasResponded, seesLeader } from '../../model/sample/access.ts';
 import { listSeries } from '../../model/sample/metric-set.ts';
 import type { PeerPortSample } from '../../model/sample/peer-port-sample.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
@@ -24,9 +24,9 @@ type PeerProbe = {
   readonly target: string;
   /**
    * A closed member accepts no client connection. A partitioned one lacks a leader or a peer. A healthy one is probed
-   * for comparison.
+   * for comparison. One with a private client port is probed while its peers do not hear it.
    */
-  readonly reason: 'unresponsive' | 'closed' | 'partitioned' | 'comparison';
+  readonly reason: 'unresponsive' | 'closed' | 'partitioned' | 'comparison' | 'unheard' | 'disconnected';
   readonly url: string;
   readonly run: (options: PeerPortOptions) => Promise<PeerPortSample | undefined>;
 };
@@ -35,7 +35,14 @@ type PeerProbe = {
 type ProbeState = { readonly since: number; dueAt: number; isRunning?: boolean; port?: PeerPortSample | undefined };
 
 /** Lets the symptoms of a restart or an election pass before the first probe. */
-const initialDelayMs = { unresponsive: 0, closed: 3000, partitioned: 1500, comparison: 3000 } as const;
+const initialDelayMs = {
+  unresponsive: 0,
+  closed: 3000,
+  partitioned: 1500,
+  comparison: 3000,
+  unheard: 0,
+  disconnected: 0,
+} as const;
 /** etcd logs each handshake without a certificate, so the pause grows with the age of the problem. */
 const pauseMs = { min: 4000, max: 30_000 };
 const clientWaitMs = { first: 100, later: 1000 };
@@ -146,8 +153,9 @@ function planPeerProbes({ clusterId, members, endpoints }: ClusterSample, hostRo
       return { target: endpoint, reason: 'unresponsive', url: endpoint, run };
     });
   return members.flatMap((member): PeerProbe | [] => {
+    if (member.witness) return planWitnessProbe(member);
     const hasTimedOut = member.statusError?.kind === 'timeout';
-    if (isClosed(member)) return planClosedProbe(member);
+    if (isClosed(member)) return planStateProbe(member, 'closed');
     if (!hasTimedOut && !isPartitioned(member, members)) return [];
     const [url, endpoint] = [parseHttpUrl(member.peerUrls[0]), parseHttpUrl(member.endpoint)];
     if (url === undefined || endpoint === undefined) return [];
@@ -170,15 +178,21 @@ async function findStoppedEtcd(endpoint: URL, hostRoot: string | undefined): Pro
 const isClosed = (member: MemberSample): boolean =>
   !hasResponded(member) && (member.statusError?.kind === 'refused' || member.statusError?.code === 'connect-timeout');
 
+function planWitnessProbe(member: MemberSample): PeerProbe | [] {
+  const traffic = member.witness?.traffic;
+  if (traffic === 'heard' || !hasPrivatePort(member)) return [];
+  return planStateProbe(member, traffic === 'disconnected' ? traffic : 'unheard');
+}
+
 /** Keeps only the state, because the other details are evidence about members that accept clients. */
-function planClosedProbe({ id, peerUrls }: MemberSample): PeerProbe | [] {
+function planStateProbe({ id, peerUrls }: MemberSample, reason: PeerProbe['reason']): PeerProbe | [] {
   const url = parseHttpUrl(peerUrls[0]);
   if (url === undefined) return [];
   const run = async (options: PeerPortOptions) => {
     const { at, state } = await probePeerPort(url, options);
     return { at, url: url.origin, state };
   };
-  return { target: id, reason: 'closed', url: url.origin, run };
+  return { target: id, reason, url: url.origin, run };
 }
 
 /** Probes reachable members, because comparing their certificates can explain why a peer is rejected. */

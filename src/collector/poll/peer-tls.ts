@@ -1,3 +1,4 @@
+import { isWitnessed } from '../../model/sample/access.ts';
 import { findLatentCertificateFaults } from '../../model/sample/certificate-faults.ts';
 import type { PeerTlsSample } from '../../model/sample/peer-port-sample.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
@@ -44,7 +45,8 @@ export function createPeerTls({ dialTimeoutMs, tls }: Pick<Connection, 'dialTime
     dropUnlistedIds(probes, sample.members);
     if (sample.members.length < 2 && sample.unasked === undefined) return sample;
     const members = sample.members.map((member): MemberSample => {
-      if (member.status === undefined || !member.peerUrls[0]?.startsWith('https:')) return member;
+      if ((member.status === undefined && !isWitnessed(member)) || !member.peerUrls[0]?.startsWith('https:'))
+        return member;
       const create = (): Probe => ({ result: { at, state: 'pending' }, startedMono: Number.NEGATIVE_INFINITY });
       return { ...member, peerTls: getOrCreate(probes, member.id, create).result };
     });

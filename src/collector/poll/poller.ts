@@ -1,4 +1,6 @@
+import { getDistributionProfile } from '../../model/commands/distributions.ts';
 import { timings } from '../../model/core/timings.ts';
+import { createWitnessTracker } from '../../model/history/witness-tracker.ts';
 import { collectedFamilies } from '../../model/metrics/registry.ts';
 import { seesLeader } from '../../model/sample/access.ts';
 import type { ClusterSample, EndpointSample, MemberSample, Source } from '../../model/sample/sample.ts';
@@ -28,6 +30,7 @@ import { createMetricsOnlyReader } from './metrics-source.ts';
 import { createMetricsUrls, toMetricsUrl } from './metrics-urls.ts';
 import { createPeerPorts } from './peer-ports.ts';
 import { createPeerTls } from './peer-tls.ts';
+import { createPrivatePorts } from './private-ports.ts';
 import { createStartFlags } from './start-flags.ts';
 import { createTunnelMetrics } from './tunnel-metrics.ts';
 import { createAddressChecker } from './unknown-addresses.ts';
@@ -177,14 +180,17 @@ async function pollKnownCluster(context: PollContext, round: Round): Promise<voi
 }
 
 /** The deadline restarts, so that time spent waiting for one member cannot make another look hung. */
-const pollNewMembers = ({ polls }: PollContext, { deadlines, timeoutMs, samples }: Round): Promise<void> =>
-  polls.poll({ ...deadlines, deadlineAt: performance.now() + timeoutMs }, samples);
+async function pollNewMembers({ polls, privatePorts }: PollContext, { deadlines, timeoutMs, samples }: Round) {
+  await privatePorts.testLocalMember(polls.client);
+  await polls.poll({ ...deadlines, deadlineAt: performance.now() + timeoutMs }, samples);
+}
 
 /** Tries load balancers and tunnels, then marks members without a working address. Returns them in list order. */
 async function locateUnreachableMembers(context: PollContext, { samples, timeoutMs }: Round) {
   await context.polls.searchSharedAddresses(samples, timeoutMs);
   const members = context.cluster.members().flatMap(({ id }) => samples.get(id) ?? []);
-  return context.markUnknownAddresses((await context.tunnels?.add(members)) ?? members);
+  const tunneled = (await context.tunnels?.add(members)) ?? members;
+  return context.markUnknownAddresses(context.witnesses.listen(tunneled, context.privatePorts.isPrivate));
 }
 
 function assembleSample(context: PollContext, { time }: Round, members: readonly MemberSample[]): ClusterSample {
@@ -232,7 +238,7 @@ async function sampleWithoutCluster(
 
 async function addProbes(context: PollContext, polled: ClusterSample): Promise<ClusterSample> {
   let sample = await context.explainRejections(polled, context.tls.current());
-  sample = await context.addPeerPorts(sample);
+  sample = context.witnesses.judge(await context.addPeerPorts(sample));
   sample = await context.addLocalHosts(sample);
   sample = await context.addRetransmissions(sample);
   return context.addPeerHosts?.(sample) ?? sample;
@@ -306,8 +312,13 @@ function createContext(
     waitsForResult ? timings.stallSeconds * 1000 : Number.POSITIVE_INFINITY,
   );
   const reads = createMemberReads({ deadlineMs, waitsForResult, signal });
+  const privatePorts = createPrivatePorts(
+    cluster,
+    getDistributionProfile(connection.distribution).hasPrivatePorts === true,
+  );
   const polls = createMemberPolls({
     cluster,
+    privatePorts,
     endpoints,
     clientContext: { dialTimeoutMs, tls, tokens, signal, onDisconnect },
     openScraper,
@@ -334,6 +345,8 @@ function createContext(
     metricsUrls,
     cluster,
     polls,
+    privatePorts,
+    witnesses: createWitnessTracker(),
     tunnels: kubernetes && createTunnelMetrics(kubernetes, options.tunnelWaitMs ?? 0),
     kubernetesOnly: kubernetes?.access.isOnlySource
       ? import('./kubernetes-members.ts').then(({ createKubernetesSampler }) => createKubernetesSampler(kubernetes))

@@ -1,6 +1,6 @@
-import { advertisesLoopback } from '../../model/checks/network/advertised-urls.ts';
 import { timings } from '../../model/core/timings.ts';
 import { getAccess, getQuorumSize, hasNoData, hasResponded, isLearner, seesLeader } from '../../model/sample/access.ts';
+import { advertisesLoopback } from '../../model/sample/client-urls.ts';
 import { findPageMemberId, type MetricSet } from '../../model/sample/metric-set.ts';
 import {
   getPeerLinkState,
@@ -143,6 +143,7 @@ const networkErrors = new Set<ErrorKind | undefined>(['refused', 'dns', 'timeout
 /** Includes TLS errors, because a certificate need not be valid for a guessed address. */
 const canBeAddressProblem = (member: MemberSample): boolean =>
   !hasResponded(member) &&
+  member.witness === undefined &&
   (networkErrors.has(member.statusError?.kind) || (member.statusError?.kind === 'tls' && advertisesLoopback(member)));
 
 /** A member that is stopping or starting is connected to its peers while its client port is closed. */

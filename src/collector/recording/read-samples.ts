@@ -1,5 +1,7 @@
+import { createWitnessTracker } from '../../model/history/witness-tracker.ts';
+import { advertisesLoopback, areAllOnLoopback, isLoopbackUrl } from '../../model/sample/client-urls.ts';
 import type { MetricSet, PageShape } from '../../model/sample/metric-set.ts';
-import type { ClusterSample } from '../../model/sample/sample.ts';
+import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
 import type { InputFile } from '../../system/input/input-files.ts';
 import { plural } from '../../util/format.ts';
 import { tryParseJson } from '../../util/json.ts';
@@ -113,6 +115,7 @@ function parseHeader(name: string, { number, value }: RecordedLine): RecordingHe
 function createLineParser(name: string, first: RecordingHeader): (line: RecordedLine) => ClusterSample | undefined {
   let header = first;
   const shapes = new Map<number, PageShape>();
+  const addWitnesses = createLegacyWitnesses();
   const toMetricSet = (id: number, values: Float64Array): MetricSet => {
     const shape = shapes.get(id);
     if (shape === undefined) throw new Error(`refers to shape ${id}, which is not defined earlier`);
@@ -137,7 +140,7 @@ function createLineParser(name: string, first: RecordingHeader): (line: Recorded
     }
     if (isInSeconds(body.sample.at, header))
       throw new Error('sample.at is in seconds, not milliseconds: use the unmodified recording');
-    return fromRecordedSample(body.sample, toMetricSet);
+    return addWitnesses(fromRecordedSample(body.sample, toMetricSet));
   };
   return ({ number, value }) => {
     try {
@@ -145,6 +148,23 @@ function createLineParser(name: string, first: RecordingHeader): (line: Recorded
     } catch (error) {
       throw new Error(`${name} line ${number}: ${(error as Error).message}`);
     }
+  };
+}
+
+/** Recordings up to 0.18 have no `ownReads`, and no verdict on the members that serve clients only on their host. */
+function createLegacyWitnesses(): (sample: ClusterSample) => ClusterSample {
+  const { listen, judge } = createWitnessTracker();
+  let isPrivateLayout = true;
+  return (sample) => {
+    const { members } = sample;
+    if (!isPrivateLayout || members.length < 2) return sample;
+    isPrivateLayout =
+      areAllOnLoopback(members) &&
+      members.every(
+        ({ ownReads, witness, status, endpoint }) => !ownReads && !witness && (!status || isLoopbackUrl(endpoint)),
+      );
+    const isPrivate = (member: MemberSample) => advertisesLoopback(member) && !isLoopbackUrl(member.endpoint);
+    return isPrivateLayout ? judge({ ...sample, members: listen(members, isPrivate) }) : sample;
   };
 }
 

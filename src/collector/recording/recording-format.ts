@@ -86,6 +86,12 @@ const tcp = z.object({ sent: zUnsigned, retransmitted: zUnsigned } satisfies Fie
 
 const leaseClock = z.object({ ms: zTime, at: zTime } satisfies FieldSchemas<LeaseClock>);
 
+const witness = z.object({
+  reason: z.enum(samples.witnessReasons),
+  traffic: z.enum(samples.peerTrafficStates),
+  isRunning: z.boolean().optional(),
+} satisfies FieldSchemas<samples.Witness>);
+
 const member = z.object({
   id: zText,
   name: zText,
@@ -106,6 +112,7 @@ const member = z.object({
   leaseClock: leaseClock.optional(),
   servingCertNotAfter: zTime.optional(),
   servingCertName: zText.optional(),
+  witness: witness.optional(),
   peerPort: peerPortSchema.optional(),
   peerTls: peerTlsSchema.optional(),
   flags: startFlagsSchema.optional(),

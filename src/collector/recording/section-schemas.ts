@@ -243,6 +243,7 @@ export const controlPlaneSchema = z.object({
   readAt: zTime,
   leases: z.array(lease).max(100).readonly(),
   addressLeases: z.array(lease).max(100).readonly().optional(),
+  isOnEveryMember: z.boolean().optional(),
   problem: zText.optional(),
   roleNodes: roleNodes.optional(),
 } satisfies FieldSchemas<ControlPlaneSample>);

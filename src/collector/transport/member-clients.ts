@@ -1,4 +1,6 @@
 import { getApiEndpoint } from '../../model/commands/endpoint.ts';
+import { isOutOfReach } from '../../model/sample/access.ts';
+import { explainOutOfReach } from '../../model/view/members.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { getOrCreate } from '../../util/collections.ts';
 import type { Connection } from './connection.ts';
@@ -78,6 +80,7 @@ function toTargetMember(view: KnownMembers, id: string, { endpoints, commandTime
 function requireEndpoint({ members, fallbackReason }: KnownMembers, memberId: string): string {
   const member = members.find(({ id }) => id === memberId);
   if (!member) throw new Error(`member ${memberId} is not in the view`);
+  if (isOutOfReach(member.sample)) throw new EtcdError('address', explainOutOfReach([member]));
   const endpoint = getApiEndpoint(member);
   if (endpoint === undefined)
     throw new EtcdError(

@@ -4,10 +4,10 @@ import { existsOnHost, globHostFiles, openHost } from '../../collector/discovery
 import { readNextStart } from '../../collector/discovery/next-start.ts';
 import { canSeeProcesses } from '../../collector/discovery/visibility.ts';
 import { getDistributionProfile } from '../../model/commands/distributions.ts';
-import { hasResponded } from '../../model/sample/access.ts';
+import { hasResponded, isWitnessed } from '../../model/sample/access.ts';
 import type { AutoDiagnostics } from '../../model/sample/auto-diagnostics.ts';
 import type { EmptyStart } from '../../model/sample/log-sample.ts';
-import type { ClusterSample } from '../../model/sample/sample.ts';
+import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
 import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
 import { shorten } from '../../text/shorten.ts';
@@ -28,7 +28,7 @@ export function watchLocalData(findServers: FindServers): Watcher {
   async function inspect(sample: ClusterSample, signal: AbortSignal): Promise<AutoDiagnostics | undefined> {
     const server = pickOwnServer(await findServers(sample), sample);
     if (server === undefined) return undefined;
-    if (sample.members.some(hasResponded)) {
+    if (sample.members.some(hasOwnResponse)) {
       const emptyStart = await findEmptyStart(server, signal);
       return emptyStart && { emptyStart };
     }
@@ -42,7 +42,7 @@ export function watchLocalData(findServers: FindServers): Watcher {
   return {
     observe({ members, localNode }) {
       const own = members.find(({ id }) => id === localNode?.memberId);
-      wanted = localNode === undefined ? '' : `${members.some(hasResponded)} ${own?.host?.etcdStartSeconds}`;
+      wanted = localNode === undefined ? '' : `${members.some(hasOwnResponse)} ${own?.host?.etcdStartSeconds}`;
       return wanted !== read;
     },
     async run(sample, signal) {
@@ -83,3 +83,5 @@ export async function findEmptyStart(server: LocalServer, signal: AbortSignal): 
   if (start === undefined || !(start.hasServedBefore || hasOldData)) return undefined;
   return { at: Math.round(createdAt), dataDir: shorten(join('/', relative(root, dataDir))) };
 }
+
+const hasOwnResponse = (member: MemberSample): boolean => hasResponded(member) && !isWitnessed(member);

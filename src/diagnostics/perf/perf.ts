@@ -140,9 +140,7 @@ function findStopReason({ alarms, quorum, members }: ClusterView, bytes: number)
   if (alarm !== undefined) return `${formatAlarm(alarm)} is active`;
   if (quorum.state !== 'ok') return 'quorum is not confirmed';
   const voters = members.filter(({ role }) => role !== 'learner');
-  const missing = voters.find(
-    ({ access, role }) => access === 'down' || access === 'metrics-only' || role === 'unknown',
-  );
+  const missing = voters.find(({ access, role }) => (access !== 'full' && access !== 'api-only') || role === 'unknown');
   if (missing !== undefined) return `${missing.label} is unreachable`;
   const listValues = (id: 'dbSizeBytes' | 'quotaBytes') => voters.flatMap(({ readings }) => readings[id].value ?? []);
   const [size, quota] = [Math.max(...listValues('dbSizeBytes')), Math.min(...listValues('quotaBytes'))];

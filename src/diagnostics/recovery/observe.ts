@@ -15,7 +15,10 @@ import {
   type ProbedMember,
 } from '../../model/recovery/evidence.ts';
 import { toUnpolledSample } from '../../model/recovery/shared-steps.ts';
+import { hasPrivatePort, isWitnessed } from '../../model/sample/access.ts';
+import { privatePortText } from '../../model/sample/client-urls.ts';
 import type { SampleError } from '../../model/sample/sample.ts';
+import { explainOutOfReach } from '../../model/view/members.ts';
 import { toDisposable } from '../../system/disposable.ts';
 import { isLoopback, parseUrlHost } from '../../util/address.ts';
 import { backupDiagnostic } from '../backup/backup.ts';
@@ -65,7 +68,7 @@ function pickClientUrl({ clientUrls, peerUrls }: StoredMember): string | undefin
 /** The peer port shows only whether etcd is running. */
 async function probePeer(
   { dialTimeoutMs }: LocalConnection,
-  { peerUrls }: StoredMember,
+  { peerUrls, clientUrls }: StoredMember,
 ): Promise<SampleError | undefined> {
   const url = URL.parse(peerUrls[0] ?? '');
   if (url === null || !url.protocol.startsWith('http')) return undefined;
@@ -78,7 +81,8 @@ async function probePeer(
   if (state === 'refuses') return { kind: 'refused', code: 'port-closed', text: `${url.host} refuses connections` };
   if (state === 'unreachable')
     return { kind: 'timeout', code: 'connect-timeout', text: `${url.host} does not respond` };
-  return { kind: 'rpc', text: 'its client URL is unknown (pass it with --endpoints)' };
+  const text = clientUrls.length > 0 ? privatePortText : 'its client URL is unknown (pass it with --endpoints)';
+  return { kind: 'rpc', text };
 }
 
 /** Compares the local data, the work directory and the `backups` with each voter that responds. */
@@ -138,7 +142,14 @@ export async function compareMemberHashes(input: DiagnosticInput, signal: AbortS
   const hashes = data?.members.filter((member) => 'hash' in member) ?? [];
   const areComparable = new Set(hashes.map(({ compactRevision }) => compactRevision)).size === 1;
   const byMember = new Map(areComparable ? hashes.map(({ member, hash }) => [member, hash]) : []);
-  return { level: verdict, summary, byMember };
+  const hidden = (input.view?.members ?? []).filter(({ sample }) => hasPrivatePort(sample) && isWitnessed(sample));
+  const isComplete = verdict === 'unknown' && hashes.length > 0 && hashes.length === data?.members.length;
+  return {
+    level: verdict,
+    summary,
+    byMember,
+    ...(hidden.length > 0 && isComplete && { obstacle: explainOutOfReach(hidden) }),
+  };
 }
 
 /** Returns the path of the newest intact backup, and the diagnostic's summary. */

@@ -1,11 +1,12 @@
-import { isLoopback, parseUrlHost } from '../../util/address.ts';
 import { formatBytes, formatDuration, joinLabels, plural } from '../../util/format.ts';
 import { findDefragBugs } from '../checks/config/advisories.ts';
 import { formatKnownBug } from '../checks/config/bug.ts';
 import { type ClusterConditions, evaluateConditions } from '../checks/config/conditions.ts';
+import { isOutOfReach } from '../sample/access.ts';
+import { isLoopbackUrl } from '../sample/client-urls.ts';
 import { isAlarmActive } from '../view/alarms.ts';
 import { estimateCompactionSeconds, estimateDefragSeconds } from '../view/defrag-estimate.ts';
-import { findLeader } from '../view/members.ts';
+import { findLeader, listOutOfReach } from '../view/members.ts';
 import { isVoter } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import {
@@ -21,7 +22,7 @@ import {
   toNoPlan,
 } from './plan.ts';
 import { checkChange, toNamedMember } from './preconditions.ts';
-import { findDiskShortage, hasLocalWal, type LocalDiskSpace, shouldDefragment } from './space.ts';
+import { findDiskShortage, hasLocalWal, type LocalDiskSpace, repeatOnHosts, shouldDefragment } from './space.ts';
 import { checkStep, compactionCaution } from './steps.ts';
 
 export type DefragRequest = {
@@ -84,13 +85,18 @@ export function planDefragmentation(
     cautions: listDefragCautions(view, targets, request, disk),
     confirm: isSingle ? confirmMember(first) : confirmCluster(view),
     reorder: adaptToLeader,
-    suggestNext: (current, isDone) => (isDone && isAlarmActive(current, 'NOSPACE') ? disarmAdvice : undefined),
+    suggestNext: (current, isDone) => {
+      const left = listOutOfReach(view.members.filter(isVoter));
+      if (isDone && left.length > 0) return repeatOnHosts(left, 'etcdoc defrag', 'unless done already, ');
+      return isDone && isAlarmActive(current, 'NOSPACE') ? disarmAdvice : undefined;
+    },
   };
 }
 
 function findSkipReason(member: MemberView, { members, excludeLocalhost }: DefragRequest): string | undefined {
   if (!isVoter(member)) return `${member.label} is skipped: learners reject defragmentation`;
-  const isLocal = member.sample.clientUrls.every((url) => isLoopback(parseUrlHost(url) ?? ''));
+  if (isOutOfReach(member.sample)) return `${member.label} is skipped: ${member.sample.statusError?.text}`;
+  const isLocal = member.sample.clientUrls.every(isLoopbackUrl);
   if (members !== undefined || excludeLocalhost !== true || !isLocal) return undefined;
   return `${member.label} is skipped: it advertises only a loopback address`;
 }

@@ -1,5 +1,6 @@
 import { capitalize } from '../../util/strings.ts';
 import { hasNoQuota } from '../core/reading.ts';
+import type { Step } from '../core/step.ts';
 import type { KnownAlarm } from '../sample/alarms.ts';
 import {
   canDisarmSeparately,
@@ -12,7 +13,13 @@ import { quotaFullRatio } from '../view/quota.ts';
 import type { ClusterView } from '../view/view.ts';
 import { type ActionPlan, confirmCluster, type NoPlan, refuseAction, skipAction, toNoPlan } from './plan.ts';
 import { checkChange, checkDisarm, omitAlarms } from './preconditions.ts';
-import { listFullMembers } from './space.ts';
+import {
+  explainRemainingAlarm,
+  listDisarmable,
+  listFullMembers,
+  listUnseenFullMembers,
+  repeatOnHosts,
+} from './space.ts';
 
 /** Disarms only the requested alarms: NOSPACE once there is space, CORRUPT once all voters hold the same data. */
 export function planDisarm(view: ClusterView, requested: readonly KnownAlarm[] = ['NOSPACE']): ActionPlan | NoPlan {
@@ -47,9 +54,10 @@ export function planDisarm(view: ClusterView, requested: readonly KnownAlarm[] =
     confirm: confirmCluster(view),
     stopsOnFailure: true,
     suggestNext: (current) =>
-      needsComparison && isAlarmActive(current, 'NOSPACE') && !isAlarmActive(current, 'CORRUPT')
+      adviseOnOtherHosts(current) ??
+      (needsComparison && isAlarmActive(current, 'NOSPACE') && !isAlarmActive(current, 'CORRUPT')
         ? { where: 'free space before you restart a member', command: 'etcdoc rescue nospace' }
-        : undefined,
+        : undefined),
   };
 }
 
@@ -65,7 +73,15 @@ function reportNoMatchingAlarm(view: ClusterView): NoPlan {
   return skipAction('no alarm is active');
 }
 
+function adviseOnOtherHosts(view: ClusterView): Step | undefined {
+  const full = listUnseenFullMembers(view);
+  return full.length === 0 ? undefined : repeatOnHosts(full, 'etcdoc disarm');
+}
+
 function refuseIfFull(view: ClusterView): NoPlan | undefined {
+  const remaining = explainRemainingAlarm(view);
+  if (remaining !== undefined && listDisarmable(view, 'NOSPACE').length === 0)
+    return refuseAction(remaining, adviseOnOtherHosts(view));
   const full = listFullMembers(view, { maxUsedRatio: quotaFullRatio });
   if (full.length === 0) return undefined;
   return refuseAction(`${full.join('; ')}: the alarm would come back`, {

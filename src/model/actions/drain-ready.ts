@@ -3,7 +3,7 @@ import { answerLabels, assessDrains, type DrainAssessment } from '../maintenance
 import { suggestIgnoreFlag } from '../maintenance/condition-text.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { type ActionPlan, confirmMember, type NoPlan, type PlanStep, refuseAction } from './plan.ts';
-import { toNamedMember } from './preconditions.ts';
+import { findTransferObstacle, toNamedMember } from './preconditions.ts';
 
 /**
  * Prepares a member for shutdown: waits out transient blockers such as lag, and moves the leader off it. The plan of a
@@ -22,6 +22,8 @@ export function planDrainReady(
   const isSafe = drain.answer === 'yes' || drain.answer === 'after';
   if (!isSafe && !drain.isTransient) return refuseAction(`${answerLabels[drain.answer]}, ${reason}`, advice);
   const isLeader = member.id === view.leader.id;
+  const obstacle = isLeader ? findTransferObstacle(view) : undefined;
+  if (obstacle !== undefined) return { ...obstacle, kind: 'unknown' };
   const named = toNamedMember(member);
   const canMoveLeader = isLeader || isConfirmed;
   const { ignoredReasons } = view;

@@ -54,7 +54,7 @@ export type ActionResult = {
 export type MemberHealth = {
   readonly id: string;
   readonly label: string;
-  /** `unknown` means that etcd rejects our user, which says nothing about the member's health. */
+  /** `unknown` means that etcdoc has no access, which says nothing about the member's health. */
   readonly health: 'healthy' | 'unhealthy' | 'unknown';
   readonly problem?: string | undefined;
   /** The latency of the health read, which is linearizable except on a learner. */

@@ -9,6 +9,7 @@ import { maxCaughtUpLag } from '../sample/raft-status.ts';
 import { canDisarmSeparately, formatAlarm, getDisarmCorruptArgs } from '../view/alarms.ts';
 import { explainFailedSetup } from '../view/failed-discovery.ts';
 import { removeIssue } from '../view/member-state.ts';
+import { explainOutOfReach, listOutOfReach } from '../view/members.ts';
 import { isVoter } from '../view/quorum.ts';
 import type { Alarm, ClusterView, MemberView } from '../view/view.ts';
 import type { NamedMember, NoPlan } from './plan.ts';
@@ -56,6 +57,14 @@ export function checkChange(view: ClusterView, except?: NamedMember): GuardResul
 export function checkTransfer(view: ClusterView, target?: NamedMember): GuardResult {
   const members = view.members.map((member) => ({ ...member, state: removeIssue(member.state, 'not-serving') }));
   return checkChange({ ...view, members }, target);
+}
+
+/** Only the leader can hand over its role, so its API must be reachable. */
+export function findTransferObstacle({ members }: ClusterView): NoPlan | undefined {
+  const leaders = listOutOfReach(members).filter(({ role }) => role === 'leader');
+  if (leaders.length === 0) return undefined;
+  const reason = `only the leader can move its role, and ${explainOutOfReach(leaders)}`;
+  return { kind: 'refused', reason, advice: `run this command on ${joinLabels(leaders)}` };
 }
 
 /** An action exits with 3 only for these. It refuses a cluster in which it sees a problem, even an uncertain one. */

@@ -1,12 +1,13 @@
 import { formatRatio, joinLabels, plural } from '../../util/format.ts';
 import { capitalize, quoteShellArg } from '../../util/strings.ts';
-import { confirmStep, disruptive } from '../core/step.ts';
+import { confirmStep, disruptive, type Step } from '../core/step.ts';
 import { timings } from '../core/timings.ts';
 import { explainIneligibility } from '../maintenance/voter-problems.ts';
 import { isAlarmActive } from '../view/alarms.ts';
 import { canBeDefragmenting, describeDefragDuration } from '../view/defrag-estimate.ts';
 import { isUnavailable } from '../view/member-state.ts';
-import { countToleratedFailures, listUnavailableVoters } from '../view/quorum.ts';
+import { listOutOfReach } from '../view/members.ts';
+import { countToleratedFailures, isVoter, listUnavailableVoters } from '../view/quorum.ts';
 import {
   findQuotaMismatch,
   hasFailedRescue,
@@ -20,7 +21,7 @@ import type { ClusterView, MemberView } from '../view/view.ts';
 import { type DefragRequest, planDefragmentation } from './defrag.ts';
 import { type ActionPlan, isPlan, type NamedMember, type NoPlan, refuseAction, skipAction } from './plan.ts';
 import { omitMembers, toNamedMember } from './preconditions.ts';
-import type { LocalDiskSpace } from './space.ts';
+import { isRescued, type LocalDiskSpace, repeatOnHosts } from './space.ts';
 
 export type RescueRequest = {
   /** Down members that the user excluded with --without. */
@@ -59,10 +60,7 @@ export function planRescue(
   const defrag: DefragRequest = { compaction: true, moveLeader: true, isRescue: true, disarm, isWholeCluster: true };
   const plan = planDefragmentation(view, defrag, disk);
   if (!isPlan(plan)) return suggestWithoutFlag(plan, fullView, request);
-  if (!hasAlarm && usedRatio < nearlyFullRatio)
-    return skipAction(
-      `the NOSPACE alarm is not active, and ${usedRatio === 0 ? 'no member is known to be full' : `at most ${formatRatio(usedRatio)} of the quota is used`}`,
-    );
+  if (!hasAlarm && usedRatio < nearlyFullRatio) return skipAction(describeRoom(view, usedRatio));
   const excluded = fullView.members.filter((member) => !view.members.includes(member));
   return {
     ...plan,
@@ -81,6 +79,8 @@ export function planRescue(
     excludedMembers: without,
     suggestNext: (current, isDone) => {
       if (isDone && excluded.length > 0) return describeReturnRisk(excluded);
+      const left = adviseOnOtherHosts(current, isDone);
+      if (left !== undefined) return left;
       if (isDone) return adviseAgainstRefill(view);
       const retry = planRescue(current, undefined, request);
       if (!isPlan(retry)) return retry.advice;
@@ -90,6 +90,24 @@ export function planRescue(
         : undefined;
     },
   };
+}
+
+function describeRoom({ members }: ClusterView, usedRatio: number): string {
+  if (usedRatio === 0) return 'the NOSPACE alarm is not active, and no member is known to be full';
+  const unseen = listOutOfReach(members).filter(({ readings }) => readings.dbSizeBytes.value === undefined);
+  const exception = unseen.length === 0 ? '' : `; the size of ${joinLabels(unseen)} is not visible from here`;
+  return `the NOSPACE alarm is not active, and at most ${formatRatio(usedRatio)} of the quota is used${exception}`;
+}
+
+/** Each host frees the space of its own member. The members that block writes come first. */
+function adviseOnOtherHosts({ members }: ClusterView, isDone: boolean): Step | undefined {
+  const others = listOutOfReach(members.filter(isVoter)).filter((member) => !isRescued(member));
+  const full = others.filter(
+    (member) => isAlarmActive(member, 'NOSPACE') || (member.readings.quotaUsedRatio.value ?? 0) > quotaFullRatio,
+  );
+  if (full.length > 0) return repeatOnHosts(full, 'etcdoc rescue nospace');
+  if (!isDone || others.length === 0) return undefined;
+  return repeatOnHosts(others, 'etcdoc rescue nospace', 'unless done already, ');
 }
 
 const failedBefore =

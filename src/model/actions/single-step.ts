@@ -4,6 +4,7 @@ import { pickSuccessor } from '../maintenance/successor.ts';
 import { explainIneligibility, isCaughtUp } from '../maintenance/voter-problems.ts';
 import { findDenialReason } from '../sample/connection-errors.ts';
 import { isAlarmActive } from '../view/alarms.ts';
+import { isCallable } from '../view/members.ts';
 import { isVoter } from '../view/quorum.ts';
 import { formatSlowness } from '../view/slowness.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
@@ -16,7 +17,14 @@ import {
   skipAction,
   toNoPlan,
 } from './plan.ts';
-import { checkChange, checkTransfer, findLeaderBlocker, reportNoResponse, toNamedMember } from './preconditions.ts';
+import {
+  checkChange,
+  checkTransfer,
+  findLeaderBlocker,
+  findTransferObstacle,
+  reportNoResponse,
+  toNamedMember,
+} from './preconditions.ts';
 import { compactionCaution, describeCompactTarget } from './steps.ts';
 
 /** Moves the leader to `target`, which defaults to the healthiest follower. */
@@ -33,6 +41,8 @@ export function planMoveLeader(view: ClusterView, target: MemberView | undefined
   if (leader === undefined) return refuseAction('the leader is not among the queried members', 'remove --no-expand');
   if (view.members.filter(isVoter).length === 1) return refuseAction(`${leader.label} is the only voter`);
   if (target?.id === leader.id) return skipAction(`${leader.label} is already the leader`);
+  const obstacle = findTransferObstacle(view);
+  if (obstacle !== undefined) return obstacle;
   const to = target ?? pickSuccessor(view);
   if (to === undefined) return refuseAction('no other voter is caught up', 'run etcdoc check');
   const problem = findLeaderBlocker(to, view);
@@ -98,7 +108,7 @@ export function planCompaction(view: ClusterView, revision: bigint | undefined):
  */
 export function planSnapshot(view: ClusterView, file: string | undefined, overwrite: boolean): ActionPlan | NoPlan {
   const candidates = view.members.filter(
-    ({ access, role }) => access !== 'down' && (role === 'follower' || role === 'leader'),
+    (member) => isCallable(member) && (member.role === 'follower' || member.role === 'leader'),
   );
   const rank = (member: MemberView) =>
     (explainIneligibility(member) === undefined ? 0 : 8) +
@@ -107,7 +117,7 @@ export function planSnapshot(view: ClusterView, file: string | undefined, overwr
     (member.role === 'leader' ? 1 : 0);
   const [source] = candidates.toSorted((a, b) => rank(a) - rank(b));
   if (source === undefined) {
-    if (findDenialReason(view) === undefined && view.members.some(({ access }) => access !== 'down'))
+    if (findDenialReason(view) === undefined && view.members.some(isCallable))
       return refuseAction('only learners are reachable, and they do not serve snapshots');
     return reportNoResponse(view);
   }

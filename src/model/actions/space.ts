@@ -1,8 +1,11 @@
-import { formatBytes, formatDuration, formatRatio } from '../../util/format.ts';
+import { formatBytes, formatDuration, formatRatio, joinLabels, plural } from '../../util/format.ts';
 import { hasNoQuota } from '../core/reading.ts';
+import type { Step } from '../core/step.ts';
+import { hasPrivatePort } from '../sample/access.ts';
 import { isAlarmActive } from '../view/alarms.ts';
+import { listOutOfReach } from '../view/members.ts';
 import { defaultQuotaBytes, findQuotaMismatch, nearlyFullRatio, quotaFullRatio, suggestQuota } from '../view/quota.ts';
-import type { ClusterView, MemberView } from '../view/view.ts';
+import type { Alarm, ClusterView, MemberView } from '../view/view.ts';
 import { toRuleVariables } from './defrag-rule.ts';
 import type { DefragCondition, DisarmStep, NamedMember } from './plan.ts';
 
@@ -18,6 +21,32 @@ export function listFullMembers(
     return [`${label} uses ${formatRatio(size / quota)} of its quota`];
   });
 }
+
+/** The members that have raised NOSPACE, and whose size only their own host shows. */
+export const listUnseenFullMembers = ({ members }: Pick<ClusterView, 'members'>): readonly MemberView[] =>
+  listOutOfReach(members).filter(
+    (member) => isAlarmActive(member, 'NOSPACE') && member.readings.dbSizeBytes.value === undefined,
+  );
+
+/** Each member has its own alarm. One that can still be full keeps it, or it would come back with the next write. */
+export function listDisarmable(view: ClusterView, type: Alarm['type']): readonly Alarm[] {
+  const kept = type === 'NOSPACE' ? listUnseenFullMembers(view) : [];
+  return view.alarms.filter((alarm) => alarm.type === type && !kept.some(({ id }) => id === alarm.memberId));
+}
+
+export function explainRemainingAlarm(view: ClusterView): string | undefined {
+  const full = listUnseenFullMembers(view);
+  if (full.length === 0) return undefined;
+  return `the NOSPACE alarm of ${joinLabels(full)} blocks writes, and only ${plural(full, 'its host shows whether it has', 'their hosts show whether they have')} room`;
+}
+
+/** The step that repeats a command on the hosts of the members that it cannot reach from here. */
+export const repeatOnHosts = (members: readonly MemberView[], command: string, condition = ''): Step => ({
+  where: members.every(({ sample }) => hasPrivatePort(sample))
+    ? `${condition}on ${joinLabels(members)}${members.length > 1 ? ', one at a time' : ''}`
+    : `${condition}with certificates that work for ${joinLabels(members)}`,
+  command,
+});
 
 /**
  * Says what to do if a member's file fills its quota right after a defragmentation. The size in use cannot predict

@@ -20,8 +20,22 @@ import type {
   WaitForRestartStep,
   WaitUntilSafeStep,
 } from './plan.ts';
-import { checkChange, checkDisarm, checkTransfer, describeLagging, findLeaderBlocker } from './preconditions.ts';
-import { formatDbSizes, isRescued, listFullMembers, shouldDefragment } from './space.ts';
+import {
+  checkChange,
+  checkDisarm,
+  checkTransfer,
+  describeLagging,
+  findLeaderBlocker,
+  findTransferObstacle,
+} from './preconditions.ts';
+import {
+  explainRemainingAlarm,
+  formatDbSizes,
+  isRescued,
+  listDisarmable,
+  listFullMembers,
+  shouldDefragment,
+} from './space.ts';
 
 /** `skip` means that the step is no longer needed. Any other result but `passed` ends the run. */
 export type StepVerdict = GuardResult | { readonly kind: 'skip'; readonly reason: string };
@@ -105,7 +119,7 @@ const defragment: StepDefinition<DefragmentStep> = {
     if (!isVoter(current)) return skip(`${member.label} is a learner, and learners reject defragmentation`);
     const sizes = formatDbSizes(current.readings.dbSizeBytes.value, current.readings.dbInUseBytes.value);
     if (isRescue && isRescued(current)) return skip(`${member.label} has room and nothing to free (${sizes})`);
-    const lagging = view.members.filter((other) => isVoter(other) && !isCaughtUp(other));
+    const lagging = view.members.filter((other) => isVoter(other) && !other.indirect && !isCaughtUp(other));
     if (lagging.length > 0) return blocked(describeLagging(lagging));
     if (condition === undefined) return passed;
     const isMet = shouldDefragment(current, condition, view);
@@ -126,6 +140,8 @@ const moveLeader: StepDefinition<MoveLeaderStep> = {
       if (to === undefined || view.leader.id === to.id) return skip(`${from.label} is no longer the leader`);
       return blocked(`the leader is now ${view.leader.name ?? 'another member'}, not ${from.label}`);
     }
+    const obstacle = findTransferObstacle(view);
+    if (obstacle !== undefined) return blocked(obstacle.reason, obstacle.advice);
     const target = to === undefined ? pickSuccessor(view) : view.members.find(({ id }) => id === to.id);
     const blocker = target === undefined ? 'no other voter is caught up' : findLeaderBlocker(target, view);
     return blocker === undefined ? passed : blocked(blocker);
@@ -146,9 +162,12 @@ const disarm: StepDefinition<DisarmStep> = {
       return skip(`no ${step.alarms.join(' or ')} alarm is active`);
     // Space cannot be freed until CORRUPT is disarmed.
     const full = step.alarms.includes('CORRUPT') ? [] : listFullMembers(view, step);
-    return full.length === 0 ? passed : blocked(`${full.join('; ')}: the alarm would come back`);
+    if (full.length > 0) return blocked(`${full.join('; ')}: the alarm would come back`);
+    const hasOwn = step.alarms.some((type) => listDisarmable(view, type).length > 0);
+    return hasOwn ? passed : blocked(explainRemainingAlarm(view) ?? 'no alarm can be disarmed from here');
   },
-  findLostEffect: ({ alarms }, view) => alarms.filter((type) => isAlarmActive(view, type)).map(describeRaisedAgain)[0],
+  findLostEffect: ({ alarms }, view) =>
+    alarms.filter((type) => listDisarmable(view, type).length > 0).map(describeRaisedAgain)[0],
 };
 
 const describeRaisedAgain = (type: string): string => `the ${type} alarm is active again, so all writes are rejected`;

@@ -6,9 +6,10 @@ import { timings } from '../core/timings.ts';
 import { getSecondsSinceRestart } from '../history/episodes.ts';
 import { countActiveLinks } from '../history/link-evidence.ts';
 import { type MetricId, metricRegistry } from '../metrics/registry.ts';
+import { isWitnessed } from '../sample/access.ts';
 import type { Facts } from '../view/facts.ts';
 import type { Finding } from '../view/finding.ts';
-import { findLeader } from '../view/members.ts';
+import { findLeader, isCallable } from '../view/members.ts';
 import type { MemberView } from '../view/view.ts';
 import type { CauseContext } from './cause-definition.ts';
 
@@ -63,7 +64,8 @@ export const formatWithSubject = ({ subjectName, text }: Finding): string => `${
 
 /** Picks the target for a cluster-wide command. */
 export const pickLeaderOrVoter = (view: Facts): MemberView | undefined =>
-  findLeader(view.members) ?? view.members.find(({ access, role }) => access !== 'down' && role !== 'learner');
+  findLeader(view.members.filter(({ sample }) => !isWitnessed(sample))) ??
+  view.members.find((member) => isCallable(member) && member.role !== 'learner');
 
 export const getSoleMember = (members: readonly MemberView[]): MemberView | undefined =>
   members.length === 1 ? members[0] : undefined;

@@ -9,7 +9,7 @@ import {
   type Step,
   type SuggestedAction,
 } from '../core/step.ts';
-import { listVotersLeaderLast } from '../view/members.ts';
+import { findLeader, listOutOfReach, listVotersLeaderLast } from '../view/members.ts';
 import type { MemberView } from '../view/view.ts';
 import { type ApiServerCommands, buildApiServerCommands } from './api-server.ts';
 import { buildHostStep, buildLogStep } from './distribution-profile.ts';
@@ -74,6 +74,8 @@ export type Commands = SupervisionSteps & {
   readonly apiServer: ApiServerCommands;
   /** Whether the distribution itself adds a member to etcd when its host joins. */
   readonly addsMembers: boolean;
+  /** Whether each member serves clients only on its own host. */
+  readonly hasPrivatePorts: boolean;
   /** The guided recovery for when `condition` holds. `peerUrls` is needed for a member that is not listed by name. */
   readonly rescueMember: (condition: string, name: string, peerUrls?: string) => DisruptiveStep<CommandStep>;
   readonly rescueQuorum: (condition: string) => CommandStep;
@@ -230,15 +232,23 @@ export function createCommands(
     disarm: (remark) => toAction('disarm', { id: 'disarm' }, remark, buildManualDisarm()),
     defrag: (remark) => toAction('defrag --cluster', { id: 'defrag' }, remark, buildManualCleanup()),
     compact: (remark) => toAction('compact', { id: 'compact' }, remark, buildManualCompact()),
-    moveLeader: (to, remark) =>
-      toAction(`move-leader ${quoteShellArg(to.label)}`, { id: 'move-leader', member: to.id }, remark, [
-        buildMemberCommand(contact, 'move-leader', to.id),
-      ]),
-    snapshot: (member) => ({
-      ...etcdoc('snapshot backup.db', undefined, member),
-      action: { id: 'snapshot' },
-      byHand: [profile.snapshot?.(member) ?? buildManualSnapshot(member)],
-    }),
+    moveLeader: (to, remark) => {
+      const byHand = [buildMemberCommand(contact, 'move-leader', to.id)];
+      const step = toAction(
+        `move-leader ${quoteShellArg(to.label)}`,
+        { id: 'move-leader', member: to.id },
+        remark,
+        byHand,
+      );
+      const hidden = findLeader(listOutOfReach(members));
+      return hidden ? onHost(hidden, `etcdoc move-leader ${quoteShellArg(to.label)}`, remark) : step;
+    },
+    snapshot: (member) => {
+      const byHand = profile.snapshot?.(member) ?? buildManualSnapshot(member);
+      // OpenShift's restore also needs the archive that only its own script writes.
+      if (profile.recovery === 'openshift') return byHand;
+      return { ...etcdoc('snapshot backup.db', undefined, member), action: { id: 'snapshot' }, byHand: [byHand] };
+    },
     deleteKeys: (prefix, batchKeys) => {
       const wrap = (command: string) => `ctl() { ${command}; }; ${buildDeleteLoop(prefix, batchKeys)}`;
       const step = etcdctl([contact], '"$@"', [], { wrap });
@@ -270,6 +280,7 @@ export function createCommands(
     renewCertificates: profile.certRenewal,
     apiServer: buildApiServerCommands(distribution),
     addsMembers: profile.addsMembers,
+    hasPrivatePorts: profile.hasPrivatePorts === true,
     rescueMember: (condition, name, peerUrls) =>
       disruptive(
         toGuide(

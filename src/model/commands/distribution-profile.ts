@@ -54,6 +54,8 @@ export type DistributionProfile = {
   readonly newHostHint?: string | undefined;
   /** Whether the distribution itself adds a member to etcd when its host joins. */
   readonly addsMembers: boolean;
+  /** Each member serves clients only on its own host, where an API server must run beside it. */
+  readonly hasPrivatePorts?: boolean | undefined;
   /** Whether etcd serves only this distribution's Kubernetes and is upgraded with it. */
   readonly bundlesEtcd?: boolean | undefined;
   /** The kubectl invocation, if plain `kubectl` does not work on the hosts. */

@@ -203,6 +203,7 @@ export const distributionProfiles = {
     quotaSetting: (bytes) =>
       `set quota-backend-bytes: "${bytes}" in spec.storage.etcd.extraArgs of k0s.yaml, and restart k0scontroller`,
     restorableArchive: /k0s_backup.*\.tar\.gz$/,
+    hasPrivatePorts: true,
     addsMembers: true,
     bundlesEtcd: true,
     kubectl: () => 'k0s kubectl',

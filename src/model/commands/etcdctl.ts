@@ -1,6 +1,6 @@
 import { quoteShellArg } from '../../util/strings.ts';
 import type { Step } from '../core/step.ts';
-import { listVotersLeaderLast } from '../view/members.ts';
+import { isCallable, listVotersLeaderLast } from '../view/members.ts';
 import type { MemberView } from '../view/view.ts';
 import { getApiEndpoint } from './endpoint.ts';
 import { listProxiedHosts, type ShellProxy } from './proxy.ts';
@@ -138,7 +138,7 @@ export function buildExportsCommand(
 ): string | undefined {
   const { endpoints = [], envFlags = '', exportedEndpoints = 0 } = connection;
   const voters = listVotersLeaderLast(members);
-  const unreachable = members.flatMap((member) => (member.access === 'down' ? (getApiEndpoint(member) ?? []) : []));
+  const unreachable = members.flatMap((member) => (isCallable(member) ? [] : (getApiEndpoint(member) ?? [])));
   const hasAllVoters = voters.length === exportedEndpoints && !endpoints.some((one) => unreachable.includes(one));
   const hasVoters = exportedEndpoints > 0 && (voters.length === 0 || hasAllVoters);
   if (hasVoters && listProxiedMemberHosts(connection, members).length === 0) return undefined;

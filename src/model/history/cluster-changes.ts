@@ -1,5 +1,13 @@
 import { dropOldestEntries } from '../../util/collections.ts';
-import { type Access, countVoters, getAccess, hasNoData, hasResponded, isUnstarted } from '../sample/access.ts';
+import {
+  type Access,
+  countVoters,
+  getAccess,
+  hasNoData,
+  hasResponded,
+  isUnstarted,
+  isWitnessed,
+} from '../sample/access.ts';
 import { findReportedLeader, isSameLeader, type ReportedLeader } from '../sample/raft-status.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import { createCommitStallDetector } from './commit-stall.ts';
@@ -117,7 +125,10 @@ export function createClusterChanges(): ClusterChanges {
       cluster.writes.record(time, deriveWritesState(sample, quorum, stalledSince !== undefined));
       cluster.rollback.record(time, detectRollback(sample));
       const started = sample.members.filter((member) => !isUnstarted(member));
-      cluster.allResponded.record(time, started.length > 0 && !started.some(hasNoData));
+      cluster.allResponded.record(
+        time,
+        started.length > 0 && !started.some((one) => hasNoData(one) && !isWitnessed(one)),
+      );
       cluster.anyResponded.record(time, sample.members.some(hasResponded));
       const cordoned = trackCordons(sample);
       cluster.cordoned.record(time, cordoned);

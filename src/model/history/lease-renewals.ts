@@ -21,7 +21,7 @@ export function createRenewalTracker(): (sample: ClusterSample, member: MemberSa
   function trackApiServer(sample: ClusterSample, member: MemberSample, offsetMs: number): Renewal | undefined {
     const { controlPlane, mono } = sample;
     if (controlPlane && (controlPlane.problem === undefined || controlPlane.leases.length > 0)) readMono = mono;
-    const { leases = [], addressLeases = [] } = (member.node && controlPlane) ?? {};
+    const { leases = [], addressLeases = [] } = controlPlane ?? {};
     const lease = findApiServerLease(leases, member) ?? findApiServerLease(addressLeases, member);
     // The collector has already moved a renewal that it observed to our clock.
     if (lease) return trackRenewal(apiServer, lease.renewedAt, apiServer ? 0 : Math.min(0, offsetMs), sample);

@@ -1,5 +1,5 @@
 import { timings } from '../core/timings.ts';
-import { seesLeader } from '../sample/access.ts';
+import { isWitnessed, seesLeader } from '../sample/access.ts';
 import { isPreparedLock, isSameLock, type MaintenanceLock } from '../sample/lock-sample.ts';
 import { findHighestStatus, maxCaughtUpLag } from '../sample/raft-status.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
@@ -47,6 +47,8 @@ export function createLockTracker(): LockTracker {
 function hasRejoined(member: MemberSample, sample: ClusterSample): boolean {
   const startedAt = getLocalStartTime(member.metrics) ?? sample.at;
   if (sample.at - startedAt > timings.minVoterUptimeSeconds * 1000) return true;
+  // It has announced its start through raft, and the gate still requires a minute of uptime.
+  if (isWitnessed(member)) return true;
   const highest = findHighestStatus(sample, 'raftIndex');
   if (member.status === undefined || highest === undefined || !seesLeader(member)) return false;
   return highest.raftIndex - member.status.appliedIndex <= maxCaughtUpLag;

@@ -1,4 +1,4 @@
-import { hasResponded, isReconnecting } from '../sample/access.ts';
+import { hasResponded, isReconnecting, isWitnessed } from '../sample/access.ts';
 import type { ProcessMark } from '../sample/lock-sample.ts';
 import type { ClusterSample, MemberSample, MetricsSample } from '../sample/sample.ts';
 import { getScrapeTime, getStartTime, hasRestartedBetween, startErrorMs } from './process-start.ts';
@@ -46,7 +46,7 @@ export function createRestartDetector(): RestartDetector {
   function trackContact(sampleNumber: number, now: Sighting): void {
     const { status, metrics } = now.member;
     hadStatus ||= status !== undefined;
-    const isServing = (hadStatus ? status : metrics) !== undefined;
+    const isServing = (hadStatus ? status : metrics) !== undefined || isWitnessed(now.member);
     const isContinuous = isServing && (last === undefined || hasSameConnection(last.member, now.member));
     if (!isContinuous && !isStarting && (baseline === undefined || baseline.end !== undefined))
       baseline = takeBaseline(last, now);
@@ -85,8 +85,11 @@ export function createRestartDetector(): RestartDetector {
 }
 
 /** A proxy keeps the connection across a restart, so the version is compared too. */
-const hasSameConnection = ({ status: before }: MemberSample, { status: now }: MemberSample): boolean =>
-  before === undefined || (before.connectedMono === now?.connectedMono && before.version === now?.version);
+function hasSameConnection(earlier: MemberSample, later: MemberSample): boolean {
+  if (isWitnessed(later)) return (earlier.announcedIndex ?? later.announcedIndex) === later.announcedIndex;
+  const [before, now] = [earlier.status, later.status];
+  return before === undefined || (before.connectedMono === now?.connectedMono && before.version === now?.version);
+}
 
 function takeBaseline(last: Sighting | undefined, now: Sighting): Baseline {
   const { member, sample } = last ?? now;

@@ -11,7 +11,7 @@ export function markProcess(member: MemberSample, sample: Pick<ClusterSample, 'a
   const restartAfter =
     metrics && start && Math.round(Math.max(start + 1000, sample.at + getClockOffsetMs(metrics) - 3000));
   // A member serves clients only after it has applied its own announcement.
-  const index = status?.appliedIndex || findHighestStatus(sample, 'raftIndex')?.raftIndex;
+  const index = status?.appliedIndex || findHighestStatus(sample, 'raftIndex')?.raftIndex || member.announcedIndex;
   const raftIndex = index ? Number(index) : undefined;
   return { since: sample.at, restartAfter, raftIndex, version: status?.version, leaseClock };
 }

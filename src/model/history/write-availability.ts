@@ -1,4 +1,11 @@
-import { canAcceptWrites, hasNoData, isStatusDenied, isUnobservable, seesLeader } from '../sample/access.ts';
+import {
+  canAcceptWrites,
+  hasNoData,
+  isStatusDenied,
+  isUnobservable,
+  isWitnessed,
+  seesLeader,
+} from '../sample/access.ts';
 import { countPendingProposals, findLeaderSample } from '../sample/raft-status.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import { sumSeries } from '../sample/series-index.ts';
@@ -19,7 +26,7 @@ export function deriveWritesState(sample: ClusterSample, quorum: QuorumProof, is
   if (!provesQuorum(quorum)) return 'unknown';
   // Followers keep reporting a dead leader until their election timeout.
   const leader = findLeaderSample(sample);
-  return leader && hasNoData(leader) ? 'unknown' : 'ok';
+  return leader && hasNoData(leader) && !isWitnessed(leader) ? 'unknown' : 'ok';
 }
 
 /**
@@ -28,7 +35,8 @@ export function deriveWritesState(sample: ClusterSample, quorum: QuorumProof, is
  */
 export function isLeaderWorking(sample: ClusterSample, previous: ClusterSample | undefined): boolean | undefined {
   const leader = findLeaderSample(sample);
-  const isSilent = leader?.statusError !== undefined && !isUnobservable(leader) && !isStatusDenied(leader);
+  const isSilent =
+    leader?.statusError !== undefined && !isUnobservable(leader) && !isStatusDenied(leader) && !isWitnessed(leader);
   // If the leader has only just stopped responding, the commits can be from before that.
   const hasJustFailed = isSilent && previous?.members.some(({ id, status }) => id === leader.id && status);
   if (previous && hasCommitted(previous, sample)) return !hasJustFailed;

@@ -2,13 +2,13 @@ import { memoizeRecent } from '../../util/collections.ts';
 import { joinLabels } from '../../util/format.ts';
 import { gateResults, type Refusal } from '../core/gate-result.ts';
 import { isPresent } from '../core/step.ts';
-import { lacksAddress } from '../sample/access.ts';
+import { hasPrivatePort, lacksAddress } from '../sample/access.ts';
 import { getAlarmName } from '../sample/alarms.ts';
 import { findAlarmDenial, findDenialReason, formatDenial } from '../sample/connection-errors.ts';
 import { describeUnknownAlarm } from '../view/alarms.ts';
 import type { Facts } from '../view/facts.ts';
 import { noEtcdAdvice, noEtcdText } from '../view/failed-discovery.ts';
-import { hasIssue } from '../view/member-state.ts';
+import { awaitsWitness, hasIssue } from '../view/member-state.ts';
 import { describeUnqueriedVoters, isVoter, listUnqueriedVoters } from '../view/quorum.ts';
 import type { Alarm, MemberView } from '../view/view.ts';
 import { listForcedMembers } from './forced-cluster.ts';
@@ -127,7 +127,7 @@ function checkMember(member: MemberView): Refusal<ProblemId> | undefined {
   const { id: exemptId, label, state, sample } = member;
   const problem = findVoterProblem(member);
   if (problem === undefined)
-    return sample.status?.version
+    return sample.status?.version || member.indirect
       ? undefined
       : unknown('no-status', `the status of ${label} cannot be read`, investigate);
   const id = isVoter(member) && !problem.isMinor ? 'failed-voter' : 'degraded-member';
@@ -137,7 +137,8 @@ function checkMember(member: MemberView): Refusal<ProblemId> | undefined {
 
 function checkUnknownMembers(facts: Facts) {
   const voters = facts.members.filter(isVoter);
-  const unreachable = voters.filter(({ sample }) => lacksAddress(sample));
+  const unreachable = voters.filter(({ sample }) => lacksAddress(sample) && !hasPrivatePort(sample));
+  const unseen = voters.filter(awaitsWitness);
   const suspects = voters.filter(({ mayHaveDiverged }) => mayHaveDiverged);
   const expand = 'remove --no-expand';
   return [
@@ -151,6 +152,7 @@ function checkUnknownMembers(facts: Facts) {
         // Its address can be unknown only because it is rebooting.
         unreachable.every(({ id }) => id === findActiveLock(facts)?.memberId),
       ),
+    unseen.length > 0 && pending('no-address', `the state of ${joinLabels(unseen)} is not known yet`),
     suspects.length > 0 && pending('divergence', `the data of ${joinLabels(suspects)} possibly differs`),
   ];
 }

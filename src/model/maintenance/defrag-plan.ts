@@ -1,4 +1,5 @@
 import { isFragmented } from '../checks/storage/database-size.ts';
+import { isOutOfReach } from '../sample/access.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 
 type DefragSkip = {
@@ -50,6 +51,7 @@ function toSkipped({ id: memberId, label, readings }: MemberView, because: strin
 function planMember(member: MemberView): DefragStep | string {
   if (member.role === 'learner') return 'a learner rejects the request';
   if (member.role === 'unstarted') return 'it never started';
+  if (isOutOfReach(member.sample)) return `${member.sample.statusError?.text}; run this there`;
   if (member.access === 'down') return 'it is unreachable';
   const sizeBytes = member.readings.dbSizeBytes.value;
   const inUseBytes = member.readings.dbInUseBytes.value;

@@ -1,7 +1,7 @@
 import { joinLabels, joinLabelsWithCommas, joinNames, plural } from '../../util/format.ts';
 import { type GateResult, gateResults, type Refusal } from '../core/gate-result.ts';
 import { timings } from '../core/timings.ts';
-import { isOnMemberHost } from '../sample/kubernetes-sample.ts';
+import { findApiServerLease, isOnMemberHost } from '../sample/kubernetes-sample.ts';
 import type { Facts } from '../view/facts.ts';
 import { describeShortfall, isOverdue } from '../view/node-return.ts';
 import { findOpenMaintenance, findPlannedReboot, listCordonedVoters } from '../view/reboots.ts';
@@ -18,16 +18,23 @@ export const nodeRules = {
     // A reboot can be the cure for a broken node, so two of them must not block each other.
     findObjections: (context) =>
       isBroken(context.member) || findReboot(context) ? [] : context.others.map(checkShortfall),
-    prove: (context) =>
-      context.others.every(({ sample, shortfall, access }) => sample.node?.ready && !shortfall && access !== 'down')
-        ? routineProof('the nodes of the other voters are ready')
-        : markUnchecked(context.others.some(({ sample }) => sample.node) ? notAllReady : noNodes),
+    prove: proveReadiness,
   },
   cordons: { findObjections: checkCordons, prove: proveCordons },
 } as const satisfies Readonly<Record<string, ConditionRules>>;
 
 const notAllReady = 'not all other nodes are known to be ready';
 const noNodes = 'no node or API server was found in etcd';
+
+function proveReadiness({ facts: { controlPlane }, others }: DrainContext): GateResult {
+  const isBack = ({ shortfall, access }: MemberView) => !shortfall && access !== 'down';
+  if (others.every((other) => other.sample.node?.ready && isBack(other)))
+    return routineProof('the nodes of the other voters are ready');
+  if (others.some(({ sample }) => sample.node)) return markUnchecked(notAllReady);
+  if (others.every((other) => findApiServerLease(controlPlane?.components ?? [], other.sample) && isBack(other)))
+    return routineProof('the API servers of the other voters are running');
+  return markUnchecked(controlPlane ? notAllReady : noNodes);
+}
 
 const findReboot = ({ facts, others }: DrainContext): MemberView | undefined =>
   others.find((other) => findPlannedReboot(facts, other) !== undefined);
@@ -53,7 +60,7 @@ function refuseCordon(facts: Facts, cordoned: MemberView): Refusal {
   return wait('cordoned', `${cordoned.label} is cordoned`, remedy);
 }
 
-function proveCordons({ others }: DrainContext): GateResult {
+function proveCordons({ facts, others }: DrainContext): GateResult {
   const unread = others.filter(({ sample }) => sample.node === undefined);
   if (unread.length === 0) {
     const cordoned = others.filter(({ sample }) => sample.node?.cordoned);
@@ -61,7 +68,8 @@ function proveCordons({ others }: DrainContext): GateResult {
     return proof(`${joinLabels(cordoned)} ${plural(cordoned, 'is', 'are')} cordoned, but not in maintenance`);
   }
   const [problem] = unread.flatMap(({ sample }) => sample.nodeProblem ?? []);
-  if (problem === undefined && unread.length === others.length) return markUnchecked(noNodes);
+  if (problem === undefined && unread.length === others.length)
+    return markUnchecked(facts.controlPlane ? 'no node was found in etcd' : noNodes);
   const reason = `a cordon of ${joinLabelsWithCommas(unread)} would not be seen (${problem ?? 'no node was found'})`;
   return markUnchecked(reason, 'cordons');
 }

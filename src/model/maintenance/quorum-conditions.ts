@@ -1,9 +1,10 @@
 import { formatSeconds, joinLabels, plural } from '../../util/format.ts';
 import { quoteShellArg } from '../../util/strings.ts';
 import { type GateResult, gateResults, type Refusal } from '../core/gate-result.ts';
-import { hasSlowScrape, lacksAddress } from '../sample/access.ts';
+import { hasSlowScrape } from '../sample/access.ts';
 import type { Facts } from '../view/facts.ts';
-import { isVoter, listUnqueriedVoters } from '../view/quorum.ts';
+import { explainOutOfReach, findLeader } from '../view/members.ts';
+import { isUnjudged, isVoter, listUnqueriedVoters } from '../view/quorum.ts';
 import { formatSlowness } from '../view/slowness.ts';
 import type { MemberView } from '../view/view.ts';
 import { type ConditionRules, type DrainContext, markUnchecked } from './condition.ts';
@@ -105,6 +106,11 @@ const hasServedRead = ({ reads }: MemberView): boolean => reads === 'served' || 
 function proveService({ facts, member, healthy }: DrainContext): GateResult {
   const working = healthy.filter((other) => hasServedRead(other) && !other.isDiskUnverified);
   if (working.length >= facts.quorum.needed) {
+    const unread = working.filter(({ indirect }) => indirect && !indirect.isFromApiServer);
+    if (working.length - unread.length < facts.quorum.needed) {
+      const heard = `${joinLabels(unread)} ${plural(unread, 'has', 'have')} taken part in raft after a recent write`;
+      return markUnchecked(`${heard}, but ${plural(unread, 'its', 'their')} reads and lag are not checked`, 'lag');
+    }
     // Recordings up to 0.18 have a read only now and then.
     const read = working.every(({ reads }) => reads === 'served') ? 'served a read' : 'reached the leader';
     return proof(`${joinLabels(working)} ${plural(working, 'has', 'have')} just ${read} and stored a write`);
@@ -120,7 +126,7 @@ const isSlowLeader = (member: MemberView): boolean =>
 /** Voters of unknown health count as healthy here, because they are a cluster problem of their own. */
 function checkVoterCount(context: DrainContext): Refusal | undefined {
   const { facts, member, others, healthy } = context;
-  const unknownCount = others.filter(({ sample }) => lacksAddress(sample)).length + listUnqueriedVoters(facts).length;
+  const unknownCount = others.filter(isUnjudged).length + listUnqueriedVoters(facts).length;
   const missing = facts.quorum.needed - healthy.length - unknownCount;
   if (missing <= 0) return undefined;
   const problems = others.flatMap((other) => {
@@ -205,6 +211,9 @@ function checkReads({ facts, member, healthy }: DrainContext): Refusal | undefin
   const isSuspect = (other: MemberView) => other.reads === 'late' || (facts.isHistoryShort && other.hadLateRead);
   const untested = healthy.filter((other) => isSuspect(other) || !hasServedRead(other));
   if (untested.length === 0 || healthy.length - untested.length >= facts.quorum.needed) return undefined;
+  const indirect = untested.filter((other) => other.indirect);
+  if (healthy.length - indirect.length < facts.quorum.needed && indirect.length > 0)
+    return refuseUnheard(facts, indirect);
   const hidden = untested.filter(({ sample }) => sample.status === undefined);
   if (healthy.length - hidden.length < facts.quorum.needed && hidden.length > 0) {
     const reason = `no read through ${joinLabels(hidden)} is possible: only ${plural(hidden, 'its', 'their')} metrics are reachable`;
@@ -226,6 +235,20 @@ function checkReads({ facts, member, healthy }: DrainContext): Refusal | undefin
     remedy,
     true,
   );
+}
+
+/** The leader's metrics show that a follower takes part in raft. So does the API server on its host, in a moment. */
+function refuseUnheard({ members }: Facts, unheard: readonly MemberView[]): Refusal {
+  const [names, leader] = [joinLabels(unheard), findLeader(members)];
+  if (
+    !leader ||
+    leader.sample.metrics ||
+    unheard.every(({ indirect, role }) => indirect?.isFromApiServer || role === 'leader')
+  )
+    return pending('leader-link', `${names} ${plural(unheard, 'has', 'have')} not been seen to store a write yet`);
+  const reason = `${explainOutOfReach(unheard)}, and only the leader ${leader.label} sees whether ${plural(unheard, 'it stores', 'they store')} writes`;
+  const remedy = `run this command on ${leader.label}, or run etcdoc serve on every host`;
+  return { ...unknown('leader-link', reason, remedy), brief: `ask on the leader ${leader.label}` };
 }
 
 /** In an idle cluster, a hung disk or a link that drops large packets has no visible effect. */

@@ -61,6 +61,7 @@ export function findVoterProblem(member: MemberView, acceptsLatency = false): Vo
     case 'never-started':
       return { text: 'never started', isTransient: false };
     case 'unknown':
+      if (state.reason === 'indirect') return { text: 'is not known to follow the leader', isTransient: true };
       return {
         text: lacksAddress(sample) ? 'cannot be queried from here' : `is not measured: ${member.problem}`,
         isTransient: false,
@@ -157,7 +158,8 @@ export const describeWriteFailures = (failed: readonly MemberView[]): string =>
 
 /** Whether the member does not respond, and nothing shows that it still votes. A hung one still sends keepalives. */
 export function isDownAlready(member: MemberView): boolean {
-  if (member.access !== 'down' || servesPeersOnly(member.sample.peerPort)) return false;
+  const { peerPort, witness } = member.sample;
+  if (member.access !== 'down' || servesPeersOnly(peerPort) || (witness && peerPort?.state === 'answers')) return false;
   const { kind } = getCurrentState(member);
   return kind === 'down' ? !member.isHeardByPeers : kind === 'hung' || kind === 'stopping';
 }
@@ -169,8 +171,9 @@ export function countEntriesBehind({ readings }: MemberView): number | undefined
   return Math.max(raftIndexLag.value, applyBacklog.value ?? 0);
 }
 
+/** The lag of a member that cannot be queried is unknown, so it only has to take part in raft. */
 export const isCaughtUp = (member: MemberView): boolean =>
-  (countEntriesBehind(member) ?? Number.POSITIVE_INFINITY) <= maxCaughtUpLag;
+  member.indirect?.isInRaft ?? (countEntriesBehind(member) ?? Number.POSITIVE_INFINITY) <= maxCaughtUpLag;
 
 /** Whether a voter has an overdue read, or lags without storing entries. The next samples show if it is stalled. */
 export const hasSuspectedStall = ({ members }: ClusterView): boolean =>

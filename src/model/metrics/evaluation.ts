@@ -3,7 +3,7 @@ import type { Reading, UnknownValue } from '../core/reading.ts';
 import { type BucketIncrease, computeBucketIncrease, computeIncrease, type PagePair } from '../history/increase.ts';
 import type { Moment } from '../history/moment.ts';
 import { getPageSpan, type PageSpan } from '../history/page-span.ts';
-import { isScrapeSkipped, isStatusDenied } from '../sample/access.ts';
+import { hasResponded, isScrapeSkipped, isStatusDenied, isWitnessed } from '../sample/access.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { getHistogramIndex, sumSeries, toBucketFamily, toSumFamily } from '../sample/series-index.ts';
 import { addBuckets, computeQuantile } from './quantile.ts';
@@ -32,11 +32,11 @@ export const stillCollecting = (secondsLeft: number): Evaluation => ({
 
 export function explainNoStatus(member: MemberSample): Evaluation {
   if (isStatusDenied(member)) return unknownValue('not-allowed');
-  return unknownValue(member.metrics === undefined ? 'down' : 'no-api');
+  return unknownValue(hasResponded(member) ? 'no-api' : 'down');
 }
 
 export const explainNoPage = (member: MemberSample): Evaluation => {
-  if (!member.status && !isStatusDenied(member)) return unknownValue('down');
+  if (!member.status && !isStatusDenied(member) && !isWitnessed(member)) return unknownValue('down');
   return unknownValue(isScrapeSkipped(member) ? 'not-asked' : 'no-metrics');
 };
 

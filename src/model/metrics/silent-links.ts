@@ -3,7 +3,9 @@ import { timings } from '../core/timings.ts';
 import { isDowntime, isUnreached, listEpisodes } from '../history/episodes.ts';
 import type { Moment } from '../history/moment.ts';
 import { sumIncrease } from '../history/page-span.ts';
+import { getLinkDetectionSeconds, missingShare } from '../history/peer-traffic.ts';
 import { isLearner, isUnstarted, seesLeader } from '../sample/access.ts';
+import { peerBytesFamilies } from '../sample/peer-link-state.ts';
 import { findLeaderSample } from '../sample/raft-status.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { sumSeries } from '../sample/series-index.ts';
@@ -13,12 +15,6 @@ import type { QueryOfKind } from './query.ts';
 
 /** Long enough for nine link heartbeats on each of two connections. */
 const window = { exactly: 15 };
-/** The window needs this long per peer to tell missing heartbeats from delayed ones. */
-const secondsPerPeer = 2;
-/** Returns how long members must be observed before silent links can be detected. */
-export const getLinkDetectionSeconds = (members: number): number => secondsPerPeer * Math.max(0, members - 1);
-/** If this share of one peer's heartbeats is missing, they are not merely delayed. */
-const missingShare = 0.7;
 /** Every pair is compared, which would take too long with more members. */
 const maxMembers = 15;
 /** Each poll rereads the last 90 seconds, which is 180 samples at the shortest interval. */
@@ -97,7 +93,7 @@ function isUnderCurrentLeader({ moment, member, pageSpan }: MetricContext): bool
   if (leader === undefined || sumIncrease(span, 'etcd_server_leader_changes_seen_total') > 0) return false;
   const isLeading = member.metrics && sumSeries(member.metrics.set, 'etcd_server_is_leader') === 1;
   if (member.id === leader.id) return isLeading === true;
-  return !isLeading && sumIncrease(span, bytesFamilies.received, { From: leader.id }) > 0;
+  return !isLeading && sumIncrease(span, peerBytesFamilies.received, { From: leader.id }) > 0;
 }
 
 function measureInbound(
@@ -123,11 +119,6 @@ function measureInbound(
     : undefined;
 }
 
-const bytesFamilies = {
-  sent: 'etcd_network_peer_sent_bytes_total',
-  received: 'etcd_network_peer_received_bytes_total',
-};
-
 function toRateQuery(direction: 'sent' | 'received', label: 'To' | 'From', id: string): QueryOfKind<'rate'> {
-  return { kind: 'rate', family: bytesFamilies[direction], where: { [label]: id }, window };
+  return { kind: 'rate', family: peerBytesFamilies[direction], where: { [label]: id }, window };
 }

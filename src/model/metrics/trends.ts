@@ -3,7 +3,7 @@ import type { BucketIncrease } from '../history/increase.ts';
 import type { Moment } from '../history/moment.ts';
 import { findOlderPage, getPageSpanBetween } from '../history/page-span.ts';
 import { getPast } from '../history/past/past.ts';
-import { hasResponded, isStatusDenied } from '../sample/access.ts';
+import { hasResponded, isOutOfReach, isStatusDenied } from '../sample/access.ts';
 import { type AnyMetricId, type CustomMetrics, getMetric } from './custom-metrics.ts';
 import { evaluateQuery } from './evaluate-query.ts';
 import { createMetricContext, type Evaluation } from './evaluation.ts';
@@ -130,7 +130,7 @@ function computeColumn(query: MetricQuery, span: ColumnSpan): Column {
   const failed = span.moments.some((moment) => {
     const member = moment.member(span.memberId);
     // An authentication error is a response, not a failed poll.
-    if (member === undefined || isStatusDenied(member)) return false;
+    if (member === undefined || isStatusDenied(member) || isOutOfReach(member)) return false;
     // Without a member list, the API has never been reachable, so its error says nothing about this poll.
     return (member.statusError !== undefined && moment.sample.clusterId !== undefined) || !hasResponded(member);
   });

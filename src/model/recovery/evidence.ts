@@ -67,6 +67,8 @@ export type HashComparison = {
   readonly summary: string;
   /** By member id. Empty unless all returned hashes are comparable. */
   readonly byMember: ReadonlyMap<string, number>;
+  /** Why no host can compare all members, if that is by design. */
+  readonly obstacle?: string | undefined;
 };
 
 /** The files that the steps of `rescue quorum` create. They are its only record of progress. */

@@ -3,7 +3,7 @@ import { createCommands } from '../commands/commands.ts';
 import { getDistributionProfile } from '../commands/distributions.ts';
 import { isPresent } from '../core/step.ts';
 import { findVoterProblem } from '../maintenance/voter-problems.ts';
-import { getQuorumSize, hasNeverJoined } from '../sample/access.ts';
+import { getQuorumSize, hasNeverJoined, isWitnessed } from '../sample/access.ts';
 import type { Cause } from '../view/cause.ts';
 import { isVoter } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
@@ -124,7 +124,7 @@ function concludeReplacement(evidence: ReplacementEvidence, member: MemberView):
   const { view, hashes } = evidence;
   const { label } = member;
   if (view.quorum.voters === 1) return checkRemoval(evidence, member) ?? stopRescue('nothing', `${label} is up.`);
-  if (member.sample.status === undefined)
+  if (member.sample.status === undefined && !isWitnessed(member.sample))
     return stopRescue('unknown', `${label} seems to be running, but it cannot be queried from here.`, {
       where: 'to find the cause',
       command: buildEtcdocCommand(evidence, 'check'),
@@ -140,7 +140,7 @@ function concludeReplacement(evidence: ReplacementEvidence, member: MemberView):
   const remaining = [createUnforceStage(view), createDisarmStage(evidence, view)].filter(isPresent);
   return {
     result: remaining.length > 0 ? 'planned' : 'done',
-    headline: `${label} is a running voter with the same data as the others.`,
+    headline: `${label} is a running voter${hashes?.obstacle ? '. Its data was not compared' : ' with the same data as the others'}.`,
     stages: [hash, ...remaining],
     rerun: remaining.length > 0 ? buildEtcdocCommand(evidence, sh`rescue member ${label}`) : undefined,
     notes: [

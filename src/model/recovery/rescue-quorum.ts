@@ -1,7 +1,14 @@
 import { formatInteger, joinLabels } from '../../util/format.ts';
 import { describeEmptyStart } from '../checks/host/local-node.ts';
 import { isPresent } from '../core/step.ts';
-import { getQuorumSize, hasNeverJoined, hasResponded, seesLeader } from '../sample/access.ts';
+import {
+  getQuorumSize,
+  hasNeverJoined,
+  hasPrivatePort,
+  hasResponded,
+  isWitnessed,
+  seesLeader,
+} from '../sample/access.ts';
 import { listFaults } from '../sample/local-node.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { hasIssue } from '../view/member-state.ts';
@@ -211,7 +218,9 @@ function findQuorum(evidence: QuorumEvidence, members: readonly RescueTarget[]):
     );
     return { ...guide, evidence: copies };
   }
-  const down = members.filter(({ sample }) => sample.statusError !== undefined && seesLeader(sample) !== true);
+  const down = members.filter(
+    ({ sample }) => sample.statusError && seesLeader(sample) !== true && !isWitnessed(sample),
+  );
   const uncompared = findUncomparedData(evidence, down, `The cluster has quorum (${size})`);
   if (uncompared !== undefined) return { ...uncompared, evidence: copies };
   // Quorum shows that the members agree, but not that they have the data that the operator expects.
@@ -231,10 +240,11 @@ function findQuorum(evidence: QuorumEvidence, members: readonly RescueTarget[]):
       command: buildEtcdocCommand(evidence, sh`rescue member ${label}`),
     })),
     isRebuilt(files) ? undefined : suggestUndo(evidence),
-    down.length === 0 && {
-      where: 'to compare the data of all members',
-      command: buildEtcdocCommand(evidence, 'diagnose hashkv'),
-    },
+    down.length === 0 &&
+      !listed.some(hasPrivatePort) && {
+        where: 'to compare the data of all members',
+        command: buildEtcdocCommand(evidence, 'diagnose hashkv'),
+      },
   );
   return { ...guide, evidence: copies };
 }

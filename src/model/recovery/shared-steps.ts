@@ -111,8 +111,8 @@ export function toLocalTarget(evidence: RescueEvidence, sample: MemberSample): R
 }
 
 /** A member that accepts connections is running, even if it then stays silent or rejects us. */
-export function isMemberRunning({ status, metrics, statusError }: MemberSample): boolean {
-  if (status !== undefined || metrics !== undefined) return true;
+export function isMemberRunning({ status, metrics, statusError, witness }: MemberSample): boolean {
+  if (status !== undefined || metrics !== undefined || witness?.isRunning) return true;
   if (statusError === undefined || isHostUnreachable(statusError)) return false;
   return ['timeout', 'tls', 'auth', 'rpc', 'reset'].includes(statusError.kind);
 }
@@ -145,6 +145,8 @@ export function createHashStage(evidence: RescueEvidence, isDue: boolean): Stage
   const title = 'Compare the hashes of all members';
   if (hashes === undefined) return createStage('hash', title, []);
   if (hashes.level === 'ok') return createStage('hash', `${title}: ${hashes.summary}`, [], true);
+  if (hashes.obstacle)
+    return createStage('hash', `The hashes cannot be compared, because ${hashes.obstacle}`, [], true);
   const details = { command: buildEtcdocCommand(evidence, 'diagnose hashkv') };
   return createStage('hash', title, [capitalize(hashes.summary), details]);
 }

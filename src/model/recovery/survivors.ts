@@ -2,7 +2,14 @@ import { isIpAddress, parseUrlHost } from '../../util/address.ts';
 import { joinLabels } from '../../util/format.ts';
 import { createCommands } from '../commands/commands.ts';
 import { isPresent } from '../core/step.ts';
-import { hasNeverJoined, isUnstarted, lacksAddress, seesLeader } from '../sample/access.ts';
+import {
+  hasNeverJoined,
+  hasPrivatePort,
+  isLostByPeers,
+  isUnstarted,
+  lacksAddress,
+  seesLeader,
+} from '../sample/access.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { sortMembers } from '../view/members.ts';
 import { findLargerPast } from './backup-doubts.ts';
@@ -24,7 +31,7 @@ export function listClusterMembers(evidence: QuorumEvidence): readonly MemberSam
   const { view, probed, files, backup, host } = evidence;
   if (view?.clusterId !== undefined && view.members.some(({ sample }) => !sample.learner))
     return sortMembers(view.members).map(
-      ({ sample }) => (lacksAddress(sample) && probed.find(({ id }) => id === sample.id)) || sample,
+      ({ sample }) => (needsProbe(sample) && probed.find(({ id }) => id === sample.id)) || sample,
     );
   const known = [files.local, ...files.given, files.work?.copy, files.from, typeof backup === 'object' && backup]
     .filter(isPresent)
@@ -38,6 +45,10 @@ export function listClusterMembers(evidence: QuorumEvidence): readonly MemberSam
     return { ...sample, statusError: { kind: 'timeout', text: 'it has no quorum' } };
   });
 }
+
+/** Whether only its peer port can show that the member runs. */
+const needsProbe = (member: MemberSample): boolean =>
+  lacksAddress(member) || (hasPrivatePort(member) && isLostByPeers(member));
 
 /** Settings that merely differ from the member list prove nothing, because etcd reads them only at the first start. */
 export function findAddressChange({ host, files, programs }: QuorumEvidence): { from: string; to: string } | undefined {

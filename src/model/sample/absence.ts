@@ -3,10 +3,12 @@ import {
   hasResponded,
   isConnectionRejected,
   isHostUnreachable,
+  isLostByPeers,
   isOnThisHost,
   isReconnecting,
   isRefusal,
   isUnobservable,
+  isWitnessed,
   seesLeader,
 } from './access.ts';
 import type { ClusterSample, ErrorKind, MemberSample } from './sample.ts';
@@ -46,7 +48,7 @@ export function classifyAbsence(
   // While etcd stops or starts, it serves metrics but not its API. Some clusters never show us more than that.
   if (metrics !== undefined && (error === undefined || (!hadStatus && error.kind !== 'timeout')))
     return classifyResponding(sample, member);
-  if (isReconnecting(member)) return undefined;
+  if (isReconnecting(member) || isWitnessed(member)) return undefined;
   if (isUnobservable(member) || isMisconfigured(member)) return 'unobserved';
   if (isConnectionRejected(error)) return 'port-closed';
   if (metrics !== undefined) return 'hung';
@@ -63,7 +65,10 @@ export const areOtherHostsSilent = ({ members }: ClusterSample): boolean =>
   members.every((member) => isOnThisHost(member) || isSilent(member));
 
 const isSilent = (member: MemberSample): boolean =>
-  !hasResponded(member) && (member.statusError?.kind === 'timeout' || isHostUnreachable(member.statusError));
+  !hasResponded(member) &&
+  (member.statusError?.kind === 'timeout' ||
+    isHostUnreachable(member.statusError) ||
+    (member.witness !== undefined && isLostByPeers(member)));
 
 function classifyResponding(sample: ClusterSample, member: MemberSample): AbsenceKind | undefined {
   if (seesLeader(member) !== false) return undefined;

@@ -2,14 +2,27 @@ import { hasAlarm } from './alarms.ts';
 import type { ClusterSample, ErrorCode, MemberSample, MetricsSample, SampleError } from './sample.ts';
 import { sumSeries } from './series-index.ts';
 
-/** Which of gRPC and /metrics respond. A refused call counts as a response. */
-export type Access = 'full' | 'api-only' | 'metrics-only' | 'down';
+/** Which of gRPC and /metrics respond, if only with a refusal. An `indirect` member is seen only through its peers. */
+export const accessKinds = ['full', 'api-only', 'metrics-only', 'down', 'indirect'] as const;
+
+export type Access = (typeof accessKinds)[number];
 
 export function getAccess(member: MemberSample): Access {
   if (member.status) return member.metrics ? 'full' : 'api-only';
   if (member.metrics) return 'metrics-only';
-  return isRefusal(member.statusError) ? 'api-only' : 'down';
+  if (isRefusal(member.statusError)) return 'api-only';
+  return isWitnessed(member) ? 'indirect' : 'down';
 }
+
+/** Whether its peers or its daemon show that the member runs, although etcdoc cannot use its API. */
+export const isWitnessed = ({ witness }: MemberSample): boolean => witness?.isRunning === true;
+
+/** Whether the member serves clients only on its own host, which is not this one. */
+export const hasPrivatePort = ({ witness }: MemberSample): boolean => witness?.reason === 'private-port';
+
+/** Whether calls to the member's API cannot work from here, which is not a fault of the member. */
+export const isOutOfReach = (member: MemberSample): boolean =>
+  member.witness !== undefined && member.statusError?.kind === 'address';
 
 /** Whether etcd itself refused a call, which proves that it is running. */
 export const isRefusal = (error: SampleError | undefined): boolean => error?.kind === 'auth' || isLeaderless(error);
@@ -66,7 +79,8 @@ export function summarizeMetricsError({ metricsError, tunnelError }: MemberSampl
 export const hasLocalError = (member: MemberSample): boolean => member.statusError?.kind === 'local';
 
 /** Whether etcdoc knows no usable address for the member, which says nothing about its health. */
-export const lacksAddress = (member: MemberSample): boolean => member.statusError?.kind === 'address';
+export const lacksAddress = (member: MemberSample): boolean =>
+  member.statusError?.kind === 'address' && !isWitnessed(member);
 
 /** Whether the only evidence is that its peers have no connection to it. It could be running behind a partition. */
 export const isLostByPeers = ({ statusError }: MemberSample): boolean => statusError?.code === 'lost-by-peers';
@@ -85,7 +99,7 @@ export const hasOnlyTunnel = ({ endpoint, tunnelError }: MemberSample): boolean 
 
 /** Whether there is no data for a reason on etcdoc's side, which says nothing about the member's health. */
 export const isUnobservable = (member: MemberSample): boolean =>
-  hasNoData(member) && (hasLocalError(member) || isStatusDenied(member) || lacksAddress(member));
+  hasNoData(member) && (hasLocalError(member) || isStatusDenied(member) || lacksAddress(member) || isWitnessed(member));
 
 /** Whether authentication hides the alarms. The Status of any one member would list all of them. */
 export const areAlarmsHidden = (members: readonly MemberSample[]): boolean =>

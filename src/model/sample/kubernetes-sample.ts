@@ -49,6 +49,8 @@ export type ControlPlaneSample = {
   readonly leases: readonly ComponentLease[];
   /** The running API servers by address, if `leases` has their host names. The key of a dead one expires in seconds. */
   readonly addressLeases?: readonly ComponentLease[] | undefined;
+  /** The distribution runs an API server beside every member, and stops a member whose API server fails. */
+  readonly isOnEveryMember?: boolean | undefined;
   /** Why the list of leases may be incomplete. */
   readonly problem?: string | undefined;
   /** Undefined unless all nodes have been read. */
@@ -111,20 +113,22 @@ export const isNamedAfterNode = ({
 }): boolean => node !== undefined && guessNodeNames(name).includes(node.name);
 
 type NodeHost = {
+  readonly name: string;
   readonly node?: MemberNode | undefined;
   readonly peerUrls: readonly string[];
   readonly clientUrls: readonly string[];
 };
 
 /** Whether a lease's host is the member's. A host name can differ from the node's name, so false proves nothing. */
-export function isOnMemberHost(host: string, { node, peerUrls, clientUrls }: NodeHost): boolean {
+export function isOnMemberHost(host: string, { name: memberName, node, peerUrls, clientUrls }: NodeHost): boolean {
   const name = host.toLowerCase();
   if (!isLoopback(name) && [...peerUrls, ...clientUrls].some((url) => parseUrlHost(url) === name)) return true;
-  if (node === undefined || isIpAddress(name)) return node?.addresses?.includes(name) === true;
-  return name === node.name || name.startsWith(`${node.name}.`) || node.name.startsWith(`${name}.`);
+  if (isIpAddress(name)) return node?.addresses?.includes(name) === true;
+  const own = node?.name ?? memberName.toLowerCase();
+  return name === own || name.startsWith(`${own}.`) || own.startsWith(`${name}.`);
 }
 
-/** The newest lease of an API server on the member's node. It has the node's address or host name. */
+/** The newest lease of an API server on the member's host. It has that host's address or host name. */
 export function findApiServerLease<Lease extends Pick<ComponentLease, 'kind' | 'host' | 'renewedAt'>>(
   leases: readonly Lease[],
   member: NodeHost,

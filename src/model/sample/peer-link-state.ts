@@ -5,6 +5,11 @@ import { sumSeries } from './series-index.ts';
 /** A member's state as its peers report it. Since etcd 3.5, a frozen member still counts as connected. */
 export type PeerLinkState = 'connected' | 'lost' | 'unknown';
 
+export const peerBytesFamilies = {
+  sent: 'etcd_network_peer_sent_bytes_total',
+  received: 'etcd_network_peer_received_bytes_total',
+} as const;
+
 export const listMetricSets = (members: readonly MemberSample[]): readonly MetricSet[] =>
   members.flatMap(({ metrics }) => metrics?.set ?? []);
 

@@ -156,6 +156,25 @@ export type LinearizableSample = {
 /** How many reads etcdoc itself has sent to a member, and how many of them etcd has counted as slow applies. */
 export type OwnReads = { readonly total: number; readonly slow: number };
 
+/**
+ * What the other members' counters show. A member that is frozen or powered off stays connected, but is `silent`. It
+ * is `suspect` if the counters have another explanation, such as the silence of another member. If observers differ,
+ * the first of these states counts.
+ */
+export const peerTrafficStates = ['heard', 'unclear', 'suspect', 'silent', 'disconnected'] as const;
+
+export type PeerTraffic = (typeof peerTrafficStates)[number];
+
+export const witnessReasons = ['private-port', 'credentials'] as const;
+
+/** The evidence about a member that etcdoc cannot query, for a `reason` that says nothing about its health. */
+export type Witness = {
+  readonly reason: (typeof witnessReasons)[number];
+  readonly traffic: PeerTraffic;
+  /** Without this, the member's `statusError` describes its peer port, or says that its state is unknown. */
+  readonly isRunning?: boolean | undefined;
+};
+
 /** One poll of one member. A part that could not be read is undefined, and its error field is set. */
 export type MemberSample = {
   readonly id: string;
@@ -188,7 +207,8 @@ export type MemberSample = {
   readonly servingCertName?: string | undefined;
   /** Undefined if the command line is unknown or inconclusive. */
   readonly flags?: StartFlags | undefined;
-  /** Probed only while the member is unhealthy. */
+  readonly witness?: Witness | undefined;
+  /** Probed only while the member is unhealthy, or its peers do not show that it runs. */
   readonly peerPort?: PeerPortSample | undefined;
   /** Set while the member responds and has peers that use TLS. */
   readonly peerTls?: PeerTlsSample | undefined;

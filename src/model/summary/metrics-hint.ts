@@ -1,11 +1,14 @@
-import { joinLabels } from '../../util/format.ts';
+import { joinLabels, plural } from '../../util/format.ts';
 import type { Message } from '../core/message.ts';
-import { findStalledScrapeUrl } from '../sample/access.ts';
+import { findStalledScrapeUrl, hasPrivatePort } from '../sample/access.ts';
 import { guessNodeNames } from '../sample/kubernetes-sample.ts';
-import type { ClusterView } from '../view/view.ts';
+import { explainOutOfReach, listOutOfReach } from '../view/members.ts';
+import type { ClusterView, MemberView } from '../view/view.ts';
 
 /** Says how to get the metrics of members that have never served any. Returns undefined if there are none. */
 export function adviseOnMissingMetrics({ members, configFile }: ClusterView): Message | undefined {
+  const hidden = listOutOfReach(members);
+  if (hidden.length > 0) return adviseOnAccess(hidden);
   const missing = members.filter(({ sample, unseenRestart }) => {
     const isLate = sample.tunnelError?.code === 'tunnel-opening' || findStalledScrapeUrl(sample) !== undefined;
     return sample.status && sample.metricsError && unseenRestart?.startedAt === undefined && !isLate;
@@ -18,4 +21,14 @@ export function adviseOnMissingMetrics({ members, configFile }: ClusterView): Me
     text: `For the metrics of ${joinLabels(missing)}, run etcdoc serve there, or set ${setting}.`,
     shorter: [`For metrics, run etcdoc serve on each node, or set ${setting}.`, `For metrics, set ${setting}.`],
   };
+}
+
+function adviseOnAccess(hidden: readonly MemberView[]): Message | undefined {
+  const reason = explainOutOfReach(hidden);
+  const error = hidden.find(({ sample }) => !hasPrivatePort(sample))?.sample.statusError;
+  // The error ends with its fix.
+  if (error !== undefined) return { text: `${reason}: ${error.text}.`, shorter: [`${reason}. See etcdoc check.`] };
+  if (hidden.every(({ sample }) => sample.metrics)) return undefined;
+  const advice = `For ${plural(hidden, 'its', 'their')} metrics, run etcdoc serve there.`;
+  return { text: `${reason}. ${advice}`, shorter: ['For the metrics of the others, run etcdoc serve there.'] };
 }

@@ -1,6 +1,6 @@
 import { getWorstSeverity, type Level, type Severity } from '../core/severity.ts';
 import { areAlarmsHidden, isReconnecting, isUnobservable, seesLeader } from '../sample/access.ts';
-import { hasIssue } from '../view/member-state.ts';
+import { awaitsWitness, hasIssue } from '../view/member-state.ts';
 import { getBestCaseMargin, hasUnseenNode, listLeaderlessEndpoints, listUnqueriedVoters } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 
@@ -37,6 +37,7 @@ export const needsMoreSamples = ({ members, leader, isLeaderWorking, commitsStal
   members.some(
     (member) =>
       member.mayHaveDiverged ||
+      (awaitsWitness(member) && leader.id !== undefined) ||
       member.hasUnconfirmedTrend ||
       (member.role === 'leader' &&
         member.sample.metrics !== undefined &&
@@ -59,7 +60,8 @@ export const lacksSecondPage = ({ sample, readings }: MemberView): boolean =>
 
 /** A rejected request or an empty metrics page is a response without data. */
 const hasMeasurement = (view: ClusterView): boolean =>
-  view.members.some(({ sample }) => seesLeader(sample) !== undefined) || listLeaderlessEndpoints(view).length > 0;
+  view.members.some(({ sample, indirect }) => indirect || seesLeader(sample) !== undefined) ||
+  listLeaderlessEndpoints(view).length > 0;
 
 /** The host can show that its etcd is unusable without any response from it. */
 const hasLocalProof = ({ findings }: ClusterView): boolean =>

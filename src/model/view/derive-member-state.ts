@@ -9,6 +9,7 @@ import { isMisconfigured } from '../sample/absence.ts';
 import {
   hasLocalError,
   hasOnlyTunnel,
+  hasPrivatePort,
   hasResponded,
   isConnectionRejected,
   isFullyDenied,
@@ -17,13 +18,16 @@ import {
   isReconnecting,
   isRefusal,
   isUnstarted,
+  isWitnessed,
   lacksAddress,
   seesLeader,
 } from '../sample/access.ts';
 import { hasConnectedPeer } from '../sample/peer-link-state.ts';
+import { findLeaderSample } from '../sample/raft-status.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { sumSeries } from '../sample/series-index.ts';
 import { isAlarmActive } from './alarms.ts';
+import type { IndirectEvidence } from './indirect.ts';
 import type { ReadState } from './member-reads.ts';
 import {
   type CurrentMemberState,
@@ -42,6 +46,7 @@ export type StateEvidence = {
   /** Reads a metric against the default thresholds, ignoring the config file. */
   readonly read: (metric: MetricId) => Reading;
   readonly reads: ReadState;
+  readonly indirect?: IndirectEvidence | undefined;
   readonly slowness?: Slowness | undefined;
 };
 
@@ -60,7 +65,9 @@ function deriveCurrentState(evidence: StateEvidence, context: StateContext): Cur
   const { member } = evidence;
   // A member that is being defragmented may not respond to Status.
   const isDefragmenting = issueRules.defragmenting(evidence, context);
-  const unavailable = member.status || isDefragmenting ? undefined : deriveUnavailableState(member, context.moment);
+  // A peer that runs is known to be a follower only while there is a leader to follow.
+  const isSeen = member.status ?? (isWitnessed(member) && (member.metrics ?? findLeaderSample(context.moment.sample)));
+  const unavailable = isSeen || isDefragmenting ? undefined : deriveUnavailableState(member, context.moment);
   if (unavailable !== undefined) return unavailable;
   const issues = memberIssues.filter((issue) => issueRules[issue](evidence, context));
   return issues.length === 0 ? up : { kind: 'degraded', issues };
@@ -97,6 +104,7 @@ const findCatchUpPhase = (moment: Moment, id: string): StartPhase =>
 
 function findUnknownReason(member: MemberSample) {
   if (isFullyDenied(member)) return 'denied';
+  if (isWitnessed(member) || (hasPrivatePort(member) && lacksAddress(member))) return 'indirect';
   if (lacksAddress(member)) return isReconnecting(member) ? 'reconnecting' : 'no-address';
   return !hasResponded(member) && hasLocalError(member) ? 'local-error' : undefined;
 }
@@ -125,7 +133,8 @@ const issueRules: Readonly<Record<MemberIssue, (evidence: StateEvidence, context
   diverged: ({ member }, { moment }) => moment.memberChanges(member.id, 'divergence').at(-1)?.value === 'confirmed',
   stalled: ({ member, read }) => !isLearner(member) && isBreached(read('standstillSeconds').level),
   'cut-off': ({ member }, { moment }) => measureLeaderless(moment, member.id) !== undefined,
-  'no-leader': ({ member }, context) => seesLeader(member) === false || isDeposed(member, context),
+  'no-leader': ({ member, indirect }, context) =>
+    seesLeader(member) === false || indirect?.isCampaigning === true || isDeposed(member, context),
   'old-term': ({ member: { status } }, { leader }) => {
     if (status?.leaderId === undefined || leader.id === undefined) return false;
     return status.leaderId !== leader.id || status.term !== (leader.spans.at(-1)?.term ?? status.term);
@@ -136,7 +145,8 @@ const issueRules: Readonly<Record<MemberIssue, (evidence: StateEvidence, context
   lagging: ({ read }) => isBreached(read('raftIndexLag').level) || isBreached(read('applyBacklog').level),
   'snapshot-transfer': ({ member, read }) =>
     (read('snapshotsInFlight').value ?? 0) > 0 || findSnapshotPhase(member) !== undefined,
-  'api-unreachable': ({ member }) => member.statusError !== undefined && !isRefusal(member.statusError),
+  'api-unreachable': ({ member }) =>
+    member.statusError !== undefined && member.statusError.kind !== 'address' && !isRefusal(member.statusError),
 };
 
 export function findSnapshotPhase({ metrics }: MemberSample): 'receiving' | 'installing' | undefined {

@@ -17,7 +17,15 @@ import { getDataGrowth, maxImminentSeconds } from '../metrics/growth.ts';
 import { type MetricId, metricRegistry } from '../metrics/registry.ts';
 import { findSilentPairs } from '../metrics/silent-links.ts';
 import { getBackupThresholds } from '../metrics/thresholds.ts';
-import { getAccess, getUniqueLabel, hasNoData, hasResponded, isLearner, isUnstarted } from '../sample/access.ts';
+import {
+  getAccess,
+  getUniqueLabel,
+  hasNoData,
+  hasResponded,
+  isLearner,
+  isUnstarted,
+  isWitnessed,
+} from '../sample/access.ts';
 import { listSeries } from '../sample/metric-set.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import { sumSeries } from '../sample/series-index.ts';
@@ -28,6 +36,7 @@ import { deriveControlPlane } from './control-plane.ts';
 import { deriveMemberState, type StateEvidence } from './derive-member-state.ts';
 import { isFailingOnLiveHost } from './failed-boot.ts';
 import { deriveHealth } from './health.ts';
+import { findIndirectEvidence, measureIndirectUptime } from './indirect.ts';
 import { addLeaderLosses, isHeardByPeers, isUnheardByLeader } from './leader-contact.ts';
 import { deriveLeadership, isLeaderUnstable } from './leadership.ts';
 import { deriveReadState, hadLateRead } from './member-reads.ts';
@@ -61,16 +70,20 @@ export function deriveFacts(moment: Moment, windowSeconds: number, options: Read
     member: context.member,
   }));
   const rtt = Object.fromEntries(
-    measured.filter(({ member }) => hasResponded(member)).map((one) => [one.member.id, one.rtt]),
+    measured
+      .filter(({ member }) => hasResponded(member) && getAccess(member) !== 'indirect')
+      .map((one) => [one.member.id, one.rtt]),
   );
   const sorted = sortMembers(
     measured.map((own) => {
       const otherVoters = measured.filter((other) => other !== own && !isLearner(other.member));
+      const indirect = isWitnessed(own.member) ? findIndirectEvidence(moment, own.member) : undefined;
       const evidence = {
         ...own,
         alarms: alarms.filter(({ memberId }) => memberId === own.member.id),
         latency: latency?.get(own.member.id),
-        reads: deriveReadState(moment, own.member),
+        indirect,
+        reads: indirect?.isInRaft ? 'heard' : deriveReadState(moment, own.member),
         slowness: findSlowness(own, otherVoters, options),
       };
       return deriveMemberView(evidence, deriveMemberState(evidence, { moment, leader }), leader);
@@ -151,7 +164,7 @@ type MemberEvidence = StateEvidence &
   Pick<MemberView, 'latency'> & { readonly context: MetricContext };
 
 function deriveMemberView(evidence: MemberEvidence, state: MemberState, leader: Facts['leader']): MemberView {
-  const { context, alarms, read, reads, links } = evidence;
+  const { context, alarms, read, reads, links, indirect } = evidence;
   const { member, moment } = context;
   const readings = dropStaleDiskLatency(evidence.readings);
   const episodes = listEpisodes(moment, member.id);
@@ -190,7 +203,8 @@ function deriveMemberView(evidence: MemberEvidence, state: MemberState, leader: 
     mayHaveDiverged: moment.memberChanges(member.id, 'divergence').at(-1)?.value === 'suspected',
     shortfall: findNodeShortfall(moment, member),
     failsOnLiveHost: isFailingOnLiveHost(moment, member, state),
-    isDiskUnverified: !hasStoredEntry(moment, member.id),
+    isDiskUnverified: !(indirect?.hasStoredEntry || hasStoredEntry(moment, member.id)),
+    indirect,
     slowness: evidence.slowness,
     starvation: assessStarvation(moment, { id: member.id, label, sample: member, readings }, symptoms),
     reads,
@@ -220,7 +234,7 @@ function deriveRole(member: MemberSample, leaderId: string | undefined): MemberR
   if (isUnstarted(member)) return 'unstarted';
   if (isLearner(member)) return 'learner';
   if (member.id === leaderId) return 'leader';
-  return hasNoData(member) ? 'unknown' : 'follower';
+  return hasNoData(member) && !isWitnessed(member) ? 'unknown' : 'follower';
 }
 
 function listLostPeers(moment: Moment, member: MemberSample): readonly string[] | undefined {
@@ -253,6 +267,7 @@ function measureObservedUptime({ member, moment }: MetricContext): number | unde
   const changes = moment.memberChanges(member.id, 'access');
   const first = changes[changes.findLastIndex(({ value }) => value === 'down') + 1];
   const connected = member.status?.connectedMono ?? Number.NEGATIVE_INFINITY;
+  if (first && isWitnessed(member)) return measureIndirectUptime(moment, member.id, first.mono);
   return first && Math.max(0, moment.mono - Math.max(first.mono, connected)) / 1000;
 }
 
@@ -300,7 +315,7 @@ function sumTotals(members: readonly MemberView[]): Readonly<Partial<Record<Metr
     }
   };
   // A member without metrics serves clients too, so the sum of the others would be too low.
-  if (!members.some(({ access }) => access === 'api-only')) add(summedMetrics, sum);
+  if (!members.some(({ access }) => access === 'api-only' || access === 'indirect')) add(summedMetrics, sum);
   add(replicatedMetrics, (values) => Math.max(...values));
   // The write rate also comes from Status, so it is known for members without metrics.
   const writes = members.flatMap(({ readings }) => readings.writesPerSecond.value ?? []);

@@ -11,6 +11,7 @@ import {
   isLearner,
   isScrapeSkipped,
   isStatusDenied,
+  isWitnessed,
 } from '../sample/access.ts';
 import { explainDenial } from '../sample/connection-errors.ts';
 import type { MemberSample, SampleError } from '../sample/sample.ts';
@@ -116,8 +117,8 @@ const healthRules: readonly HealthRule[] = [
     level: 'ok',
     matches: ({ secondsSinceRestart }) => secondsSinceRestart <= timings.recentRestartSeconds,
   },
-  // The metrics show no problem, but only a read would show that the member serves its clients.
-  { label: 'NOAPI', level: 'ok', matches: ({ member }) => getAccess(member) === 'metrics-only' },
+  // The metrics or the peers show no problem, but only a read would show that the member serves its clients.
+  { label: 'NOAPI', level: 'ok', matches: ({ member }) => member.status === undefined },
 ];
 
 /** The level is that of the matching rule, raised to critical if any reading is critical. */
@@ -142,6 +143,7 @@ function describeUnavailable(member: MemberSample, facts: HealthFacts): string |
     return 'is shutting down: its client port is closed, but its process has not exited yet';
   if (state.kind === 'hung') return `not responding: ${explainHang(member)}`;
   if (state.kind !== 'unknown') return `unreachable: ${error}`;
+  if (state.reason === 'indirect') return `${error}, and its peers do not show its state`;
   if (state.reason === 'local-error') return `not queried: ${error}`;
   if (hasOnlyTunnel(member)) return `cannot be queried: ${error}`;
   return state.reason === 'no-address' ? `no known address is reachable from here: ${error}` : undefined;
@@ -201,6 +203,8 @@ function describeMissingAccess(member: MemberSample): string | undefined {
     const { reason } = explainDenial(member.statusError);
     return hasNoData(member) ? reason : `only metrics are available: ${reason}`;
   }
+  if (isWitnessed(member))
+    return `${member.metrics ? 'only its metrics are available' : 'seen only through its peers'}: ${formatError(member.statusError)}`;
   if (access === 'metrics-only' && member.statusError === undefined) return 'only its metrics are queried';
   if (access === 'metrics-only') return `metrics are reachable, but gRPC fails: ${formatError(member.statusError)}`;
   if (access !== 'api-only') return undefined;

@@ -12,7 +12,9 @@ type Difference = {
 
 /** Compares a member with the others by its flags, its version and every metric in the registry. */
 export function findDifferences(member: MemberView, members: readonly MemberView[], withLoad = true): Difference[] {
-  const others = members.filter((other) => other.id !== member.id && other.access !== 'down');
+  const others = members.filter(
+    (other) => other.id !== member.id && other.access !== 'down' && other.access !== 'indirect',
+  );
   if (others.length === 0) return [];
   const differences = compareFlags(member, others);
   const [version, ...moreVersions] = new Set(others.map((other) => other.version));

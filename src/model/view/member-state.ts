@@ -10,7 +10,10 @@ export type CurrentMemberState =
   | { readonly kind: 'degraded'; readonly issues: readonly MemberIssue[] }
   | { readonly kind: 'starting'; readonly phase: StartPhase }
   | { readonly kind: 'stopping' | 'hung' | 'down' | 'never-started' }
-  | { readonly kind: 'unknown'; readonly reason: 'denied' | 'reconnecting' | 'no-address' | 'local-error' };
+  | {
+      readonly kind: 'unknown';
+      readonly reason: 'denied' | 'reconnecting' | 'indirect' | 'no-address' | 'local-error';
+    };
 
 /**
  * `joining`: a new member copies the database. `loading`: the process runs, but does not serve clients yet.
@@ -52,12 +55,15 @@ export function isStarting(member: WithState, phase: StartPhase): boolean {
   return state.kind === 'starting' && state.phase === phase;
 }
 
-/** A member that is degraded, rejects our user or only lacks a tunnel is still available. */
+/** A member that is degraded, rejects our user, lacks a tunnel or is seen only indirectly is still available. */
 export function isUnavailable(member: WithState): boolean {
   const state = getCurrentState(member);
-  if (state.kind === 'unknown') return state.reason !== 'denied' && state.reason !== 'reconnecting';
+  if (state.kind === 'unknown') return state.reason === 'no-address' || state.reason === 'local-error';
   return state.kind !== 'up' && state.kind !== 'degraded';
 }
+
+/** Whether the next samples can show the state of a member that is seen only through its peers. */
+export const awaitsWitness = ({ state }: WithState): boolean => state.kind === 'unknown' && state.reason === 'indirect';
 
 export function removeIssue(state: MemberState, issue: MemberIssue): MemberState {
   if (state.kind !== 'degraded') return state;

@@ -1,3 +1,5 @@
+import { joinLabels, plural } from '../../util/format.ts';
+import { hasPrivatePort, isOutOfReach, isWitnessed } from '../sample/access.ts';
 import { guessNodeNames } from '../sample/kubernetes-sample.ts';
 import { explainFailedSetup } from './failed-discovery.ts';
 import { shortenNames } from './short-names.ts';
@@ -18,9 +20,25 @@ export function sortMembers(members: readonly MemberView[]): MemberView[] {
   );
 }
 
+/** Whether a call to the member is worth trying. */
+export const isCallable = ({ access, sample }: MemberView): boolean => access !== 'down' && !isWitnessed(sample);
+
+/** The members that etcdoc cannot call from here, although nothing is known to be wrong with them. */
+export const listOutOfReach = (members: readonly MemberView[]): readonly MemberView[] =>
+  members.filter(({ sample }) => isOutOfReach(sample));
+
+/** "h2 and h3 serve clients only on their own hosts" */
+export function explainOutOfReach(members: readonly MemberView[]): string {
+  if (!members.every(({ sample }) => hasPrivatePort(sample)))
+    return `etcdoc's certificates do not work for ${joinLabels(members)}`;
+  return `${joinLabels(members)} ${plural(members, 'serves clients only on its own host', 'serve clients only on their own hosts')}`;
+}
+
 /** The reachable voters with the leader last, which is the order for defragmentation. Learners reject that call. */
 export function listVotersLeaderLast(members: readonly MemberView[]): MemberView[] {
-  const voters = members.filter(({ access, role }) => access !== 'down' && role !== 'learner' && role !== 'unstarted');
+  const voters = members.filter(
+    (member) => isCallable(member) && member.role !== 'learner' && member.role !== 'unstarted',
+  );
   return voters.toSorted((a, b) => Number(a.role === 'leader') - Number(b.role === 'leader'));
 }
 

@@ -6,7 +6,8 @@ import { type LeaseRenewals, leaseReadDelayMs } from '../history/lease-renewals.
 import type { ColumnDefinition, Moment } from '../history/moment.ts';
 import { getProcessAge } from '../history/process-start.ts';
 import { hasResponded, lacksAddress } from '../sample/access.ts';
-import type { MemberSample } from '../sample/sample.ts';
+import { isOnMemberHost } from '../sample/kubernetes-sample.ts';
+import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 
 /** What is missing on a node whose etcd is running. */
 export type NodeShortfall = {
@@ -24,26 +25,37 @@ const leaseMs = 40_000;
 /**
  * The one rule for whether a node is back: it is ready, and its kubelet and API server have valid leases that were
  * renewed since etcd started. Ready alone can be left over from before a reboot. An unknown lease is not required.
+ * A member without a Node object needs only its API server.
  */
 export function findNodeShortfall(moment: Moment, member: MemberSample): NodeShortfall | undefined {
   // A node that is not back also breaks the port-forward to its member.
-  if (member.node === undefined || !isPossiblyUp(member)) return undefined;
+  if (!isPossiblyUp(member)) return undefined;
   const renewals = getRenewals(moment, member);
   // A program that stopped long before any maintenance is not expected back.
   const ifExpected = (mono = -Infinity) => (moment.secondsSince({ mono }) < maxMaintenanceSeconds ? mono : Infinity);
-  const [kubelet, apiServer] = [ifExpected(renewals.kubelet), ifExpected(renewals.apiServer)];
+  const kubelet = ifExpected(renewals.kubelet);
+  const apiServer = needsApiServer(moment.sample) ? (renewals.apiServer ?? -Infinity) : ifExpected(renewals.apiServer);
+  if (member.node === undefined && apiServer === Infinity) return undefined;
   const startedMono = findStart(moment, member);
   const validFrom = moment.mono - leaseMs - Math.max(leaseReadDelayMs, moment.sample.intervalSeconds * 1000);
   const lacksKubelet = kubelet < startedMono || (kubelet < validFrom && canRenew(moment, validFrom));
   const lacksApiServer = apiServer < Math.max(startedMono, validFrom);
   if (!lacksKubelet && !lacksApiServer)
-    return member.node.ready === false ? measureNotReady(moment, member) : undefined;
+    return member.node?.ready === false ? measureNotReady(moment, member) : undefined;
   const renewedMono = Math.min(kubelet, apiServer);
   return {
     programs: [...(lacksKubelet ? (['kubelet'] as const) : []), ...(lacksApiServer ? (['API server'] as const) : [])],
     seconds: moment.secondsSince({ mono: Math.max(renewedMono, startedMono) }),
     isSinceRestart: renewedMono < startedMono,
   };
+}
+
+/** A member without a lease lacks its API server only if every running one is known to be on another member's host. */
+function needsApiServer({ controlPlane, members }: ClusterSample): boolean {
+  if (!controlPlane?.isOnEveryMember || controlPlane.problem !== undefined) return false;
+  const { leases, readAt } = controlPlane;
+  const running = leases.filter(({ kind, renewedAt }) => kind === 'apiserver' && readAt - renewedAt < leaseMs);
+  return running.length > 0 && running.every(({ host = '' }) => members.some((member) => isOnMemberHost(host, member)));
 }
 
 export const isOverdue = ({ seconds }: NodeShortfall): boolean => seconds >= timings.leaseOverdueSeconds;

@@ -15,14 +15,14 @@ import {
   seesLeader,
 } from '../sample/access.ts';
 import type { EndpointSample, UnpolledMember } from '../sample/sample.ts';
-import { hasIssue, isUnavailable } from './member-state.ts';
+import { awaitsWitness, hasIssue, isUnavailable } from './member-state.ts';
 import type { ClusterView, MemberView, Quorum } from './view.ts';
 
 /** The screen, the gates and recovery all read this decision. */
 export function deriveQuorum(moment: Moment, members: readonly MemberView[]): Quorum {
   const { polled, unpolled, needed } = countVoters(moment.sample);
   const healthy = members.filter(countsTowardsQuorum).length + countElecting(moment.sample, moment.previous?.sample);
-  const unknown = polled.filter(lacksAddress).length + unpolled;
+  const unknown = members.filter((member) => isVoter(member) && isUnjudged(member)).length + unpolled;
   return {
     state: decideQuorumState(moment, members),
     voters: polled.length + unpolled,
@@ -41,7 +41,7 @@ export function deriveQuorum(moment: Moment, members: readonly MemberView[]): Qu
 function decideQuorumState(moment: Moment, members: readonly MemberView[]): Quorum['state'] {
   const { responded, unobservable, needed, hasLeader } = countVoters(moment.sample);
   const proof = moment.changes('quorumProof').at(-1)?.value;
-  if (responded === 0) return 'unknown';
+  if (responded === 0 && !members.some(({ indirect }) => indirect)) return 'unknown';
   // A hung member can still serve metrics that report a leader.
   const available = members.filter((member) => isVoter(member) && !isUnavailable(member)).length;
   if (proof === 'confirmed' || (proof === 'majority' && available >= needed)) return 'ok';
@@ -58,13 +58,16 @@ export const getBestCaseMargin = ({ healthy, unknown = 0, needed }: Quorum): num
 export const countsTowardsQuorum = (member: MemberView): boolean =>
   isVoter(member) &&
   (member.state.kind === 'up' || member.state.kind === 'degraded') &&
-  seesLeader(member.sample) === true &&
+  (seesLeader(member.sample) ?? member.access === 'indirect') &&
   !hasIssue(member, 'no-leader') &&
   !hasIssue(member, 'stalled') &&
   !hasIssue(member, 'diverged');
 
 export const listMissingVoters = ({ members }: Pick<ClusterView, 'members'>): readonly MemberView[] =>
-  members.filter((member) => isVoter(member) && !countsTowardsQuorum(member) && !lacksAddress(member.sample));
+  members.filter((member) => isVoter(member) && !countsTowardsQuorum(member) && !isUnjudged(member));
+
+/** Whether the member counts as neither healthy nor failed. */
+export const isUnjudged = (member: MemberView): boolean => lacksAddress(member.sample) || awaitsWitness(member);
 
 /** A member that was added as a voter counts towards the quorum even if it has never started. */
 export const isVoter = ({ sample }: MemberView): boolean => !isLearner(sample);

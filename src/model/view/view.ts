@@ -28,6 +28,7 @@ import type {
 import type { Cause } from './cause.ts';
 import type { ControlPlaneView } from './control-plane.ts';
 import type { Alert, EventEntry, Finding, UnmeasuredCheck } from './finding.ts';
+import type { IndirectEvidence } from './indirect.ts';
 import type { ReadState } from './member-reads.ts';
 import type { MemberState } from './member-state.ts';
 import type { NodeShortfall } from './node-return.ts';
@@ -245,6 +246,8 @@ export type MemberView = {
   readonly slowness?: Slowness | undefined;
   readonly starvation?: Starvation | undefined;
   readonly reads: ReadState;
+  /** Set while the member runs, but etcdoc cannot use its API. */
+  readonly indirect?: IndirectEvidence | undefined;
   /** One of the two reads before the last was late. */
   readonly hadLateRead?: boolean | undefined;
   /** It has dropped out repeatedly, and is expected to again. */

@@ -1,6 +1,6 @@
 import { getReading, listCustomMetricIds } from '../../model/metrics/custom-metrics.ts';
 import { type MetricId, metricIds, metricRegistry } from '../../model/metrics/registry.ts';
-import { anySeesLeader, getMemberLabel, lacksAddress, seesLeader } from '../../model/sample/access.ts';
+import { accessKinds, anySeesLeader, getMemberLabel, lacksAddress, seesLeader } from '../../model/sample/access.ts';
 import { getBackupAgeSeconds } from '../../model/sample/backup-sample.ts';
 import { assessCluster } from '../../model/summary/verdict.ts';
 import type { Finding } from '../../model/view/finding.ts';
@@ -174,7 +174,7 @@ const toMemberLabels = ({ sample, id }: MemberView) => ({ member: getMemberLabel
 function buildUpFamily(view: ClusterView, isStale: boolean): ExportedFamily {
   return gaugeFamily(
     'etcdoc_up',
-    'Whether the member responded to the last poll, over gRPC or with its metrics.',
+    'Whether the member responded to the last poll, over gRPC or with its metrics, or its peers show that it runs.',
     view.members.map((member) => [
       toMemberLabels(member),
       lacksAddress(member.sample) && !isStale ? undefined : !isStale && member.access !== 'down',
@@ -225,10 +225,8 @@ function buildMemberFamilies(view: ClusterView): readonly ExportedFamily[] {
     ),
     gaugeFamily(
       'etcdoc_member_access',
-      'What is reachable: gRPC and metrics (full), one of the two, or nothing (down).',
-      view.members.flatMap((member) =>
-        toStateSeries('access', ['full', 'api-only', 'metrics-only', 'down'], member.access, toMemberLabels(member)),
-      ),
+      'What is reachable: gRPC and metrics (full), one of the two, only its peers (indirect), or nothing (down).',
+      view.members.flatMap((member) => toStateSeries('access', accessKinds, member.access, toMemberLabels(member))),
     ),
     gaugeFamily(
       'etcdoc_member_level',

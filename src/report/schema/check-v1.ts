@@ -4,6 +4,7 @@ import { conditionStatuses } from '../../model/core/gate-result.ts';
 import { rulesOptions } from '../../model/core/option-values.ts';
 import { unknownReasons } from '../../model/core/reading.ts';
 import { metricRegistry } from '../../model/metrics/registry.ts';
+import { accessKinds } from '../../model/sample/access.ts';
 import { componentKinds } from '../../model/sample/kubernetes-sample.ts';
 import { badgeLabels } from '../../model/summary/state-definition.ts';
 import { allCauseIds, legacyCauseIds } from '../../model/view/cause.ts';
@@ -86,7 +87,9 @@ const member = z.strictObject({
   peerUrls: texts.optional().describe('advertised peer URLs; absent if the member list is unknown'),
   clientUrls: texts.optional().describe('advertised client URLs'),
   role: z.enum(['leader', 'follower', 'learner', 'unstarted', 'unknown']),
-  source: z.enum(['full', 'api-only', 'metrics-only', 'down']).describe('which of its interfaces responded'),
+  source: z
+    .enum(accessKinds)
+    .describe('which of its interfaces responded; indirect: none, but its peers show that it runs'),
   metricsFrom: z
     .string()
     .nullable()

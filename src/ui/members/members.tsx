@@ -232,7 +232,12 @@ function describeProblem(member: MemberView): string | undefined {
   if (state.kind === 'unknown') {
     if (state.reason === 'reconnecting') return 'running, but no port-forward';
     if (hasOnlyTunnel(sample)) return `unknown: ${sample.tunnelError?.text}`;
-    return { denied: problem, 'no-address': 'address unknown', 'local-error': 'not queried' }[state.reason];
+    return {
+      denied: problem,
+      indirect: 'not seen from here',
+      'no-address': 'address unknown',
+      'local-error': 'not queried',
+    }[state.reason];
   }
   if (member.access !== 'down') return undefined;
   // A firewall looks the same as a host that is down.

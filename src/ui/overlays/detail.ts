@@ -267,6 +267,7 @@ const accessLabels: Readonly<Record<Access, string>> = {
   'api-only': 'api-only: gRPC is reachable, metrics are not',
   'metrics-only': 'metrics-only: metrics are reachable, gRPC is not',
   down: 'down: gRPC and metrics are unreachable',
+  indirect: 'indirect: only its peers show that it runs',
 };
 
 function formatAccess({ access, sample }: MemberView): string {

@@ -40,7 +40,7 @@ export function drawMemberReason(member: MemberView, context: PaneContext): Line
 
 function listReasons(view: ClusterView, member: MemberView, breaches: readonly BreachedReading[]): readonly string[] {
   // The Connection section has the errors.
-  const hint = member.health === 'NOMETRICS' ? adviseOnMissingMetrics(view)?.text : undefined;
+  const hint = member.health === 'NOMETRICS' || member.indirect ? adviseOnMissingMetrics(view)?.text : undefined;
   const values = breaches.map((breach) => breach.text + explainMissingAlert(breach));
   const isDueToValue = member.health === 'SLOW' || member.health === 'LAG';
   const reasons = isDueToValue ? values : [hint ?? member.problem, ...values].filter(isPresent);

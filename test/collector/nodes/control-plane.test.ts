@@ -33,7 +33,7 @@ function createFakeKubernetes(onNodes = 'abc', hasAllMembers = true, prefix = '/
       kvs: kvs.slice(0, limit),
     };
   };
-  const add = createControlPlane(prefix, hasAllMembers, async ({ host }) => host === '192.0.2.4:2380');
+  const add = createControlPlane(prefix, { hasAllMembers }, async ({ host }) => host === '192.0.2.4:2380');
   const members = Object.fromEntries([...onNodes].map((name) => [name, { node: {} }]));
   return {
     state,

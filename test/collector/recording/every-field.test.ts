@@ -118,6 +118,7 @@ const sample: EveryField<ClusterSample> = {
       peerUrls: ['https://10.0.0.11:2380'],
       clientUrls: ['https://10.0.0.11:2379'],
       learner: false,
+      witness: { reason: 'private-port', traffic: 'heard', isRunning: true },
       flags: {
         heartbeatMs: 250,
         electionMs: 2500,
@@ -242,6 +243,7 @@ const sample: EveryField<ClusterSample> = {
   controlPlane: {
     readAt: 1_759_999_990_000,
     leases: [{ kind: 'scheduler', host: 'cp-1', since: 1_759_000_000_000, renewedAt: 1_759_999_989_000, seconds: 15 }],
+    isOnEveryMember: true,
     addressLeases: [{ kind: 'apiserver', host: '10.0.0.11', since: 1, renewedAt: 1_759_999_989_000, seconds: 15 }],
     problem: 'leases are encrypted in etcd',
     roleNodes: {

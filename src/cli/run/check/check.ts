@@ -2,6 +2,7 @@ import { hostname } from 'node:os';
 import { createWindowFeed, type OpenEnricher } from '../../../loop/feed.ts';
 import { type SampledView, type SamplingExtension, sampleFeed } from '../../../loop/measure.ts';
 import { type ColorChoice, defaultCheckSeconds, type RulesOption } from '../../../model/core/option-values.ts';
+import { isVerdictPending } from '../../../model/history/witness-tracker.ts';
 import { addUpgradeAdvice } from '../../../model/maintenance/upgrade-advice.ts';
 import { rttAssessmentSeconds } from '../../../model/metrics/evaluate-round-trip.ts';
 import type { MonitorOptions } from '../../../model/monitor.ts';
@@ -275,6 +276,7 @@ const confirmProblems: SamplingPolicy['extension'] = {
     needsMoreSamples(view) ||
     isReadingHost(view) ||
     isPeerProbePending(view) ||
+    view.members.some(({ sample }) => isVerdictPending(sample)) ||
     view.members.some(expectsSecondPage) ||
     view.members.some(({ access, sample }) => access === 'down' && sample.nodePending),
   isIncomplete: isReadingHost,

@@ -26,6 +26,8 @@ import { planQuorumRescue } from '../../../model/recovery/rescue-quorum.ts';
 import { isMemberRunning, sharesPeerUrl } from '../../../model/recovery/shared-steps.ts';
 import { sh } from '../../../model/recovery/steps/shell.ts';
 import { seesLeader } from '../../../model/sample/access.ts';
+import { awaitsWitness } from '../../../model/view/member-state.ts';
+import { isVoter } from '../../../model/view/quorum.ts';
 import type { ClusterView } from '../../../model/view/view.ts';
 import { formatGuideJson, formatGuideText, guideExitCodes } from '../../../report/rescue-guide.ts';
 import { raceAbort } from '../../../system/deadline.ts';
@@ -150,7 +152,8 @@ export const runRescueMember = (name: string, flags: GuideFlags): Promise<number
       throw new UsageError(`unknown member ${name}`, remedy);
     }
     if (others.length > 0) throw new UsageError(`${name} matches several members`, 'use the member id');
-    const isServing = subject.listed?.sample.status?.learner === false;
+    const { listed } = subject;
+    const isServing = listed?.indirect ? isVoter(listed) : listed?.sample.status?.learner === false;
     const hashes = isServing ? await compareMemberHashes({ view, connection }, signal) : undefined;
     const occupant = isServing ? undefined : await findOccupant(connection, view, subject, probed);
     const histories = await compareCopies(connection, local, [], [...probed, ...listViewMembers(view)]);
@@ -178,7 +181,8 @@ function sampleSettledView(connection: LocalConnection): Promise<ClusterView | u
   const { commandTimeoutMs } = connection;
   const feed = createWindowFeed(async () => connection, windowSeconds, commandTimeoutMs);
   const extension = {
-    isNeeded: ({ clusterId, quorum }: ClusterView) => clusterId !== undefined && quorum.state === 'unknown',
+    isNeeded: ({ clusterId, quorum, members }: ClusterView) =>
+      clusterId !== undefined && (quorum.state === 'unknown' || members.some(awaitsWitness)),
     maxMs: timings.failoverSeconds * 1000,
   };
   return sampleFeed(feed, { windowSeconds, samples: 2, timeoutMs: 2 * commandTimeoutMs, extension });

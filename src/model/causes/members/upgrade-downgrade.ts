@@ -3,6 +3,7 @@ import { capitalize } from '../../../util/strings.ts';
 import { type Advisory, findUpgradeAdvisory } from '../../checks/config/advisories.ts';
 import { getWorstSeverity } from '../../core/severity.ts';
 import { toMinorVersion } from '../../sample/versions.ts';
+import { isCallable } from '../../view/members.ts';
 import { findDowngradeTarget, inferVersionDirection } from '../../view/version-direction.ts';
 import type { CauseContext, CauseDefinition, PossibleCause } from '../cause-definition.ts';
 import { getFindings } from '../evidence.ts';
@@ -53,7 +54,7 @@ export const downgradeInProgress: CauseDefinition = {
 function explainUnusedDowngrade(context: CauseContext): PossibleCause | [] {
   const support = getFindings(context, ['downgrade-enabled']);
   const target = toMinorVersion(findDowngradeTarget(context.view) ?? '');
-  const member = context.view.members.find(({ access }) => access !== 'down');
+  const member = context.view.members.find(isCallable);
   if (support.length === 0 || member === undefined) return [];
   return {
     confidence: 'high',

@@ -3,7 +3,7 @@ import { formatDuration } from '../../../util/format.ts';
 import { capitalize } from '../../../util/strings.ts';
 import { isOnlyMemberDown } from '../../checks/host/local-node.ts';
 import { type FailedTarget, isFailedTarget, listPolledTargets, localHostLabel } from '../../commands/polled-targets.ts';
-import type { Optional, Step } from '../../core/step.ts';
+import { type Optional, onHost, type Step } from '../../core/step.ts';
 import type { ErrorKind } from '../../sample/sample.ts';
 import { isVoter } from '../../view/quorum.ts';
 import type { MemberView } from '../../view/view.ts';
@@ -232,6 +232,8 @@ function listSteps(context: CauseContext, failed: readonly FailedTarget[], failu
 function adviseRecovery({ view, moment, commands }: CauseContext): Step {
   if (isOnlyMemberDown(moment)) return commands.startEtcd({ hosts: localHostLabel });
   const { needed, voters } = view.quorum;
+  if (view.clusterId === undefined && commands.hasPrivatePorts)
+    return onHost('on another controller', 'etcdoc check', 'shows whether the others have quorum');
   if (view.clusterId === undefined)
     return 'Try other members with --endpoints: one reachable member is enough to find the rest';
   if (voters === 1) return commands.startEtcd({ hosts: view.members.find(isVoter)?.label ?? 'its host' });

@@ -8,6 +8,7 @@ import { getDataGrowth, maxImminentSeconds } from '../../metrics/growth.ts';
 import { formatAlarm, isAlarmActive, listAlarmsExceptNospace } from '../../view/alarms.ts';
 import { canBeDefragmenting, describeDefragDuration } from '../../view/defrag-estimate.ts';
 import type { Finding } from '../../view/finding.ts';
+import { isCallable } from '../../view/members.ts';
 import { countToleratedFailures, listUnavailableVoters } from '../../view/quorum.ts';
 import { findQuotaMismatch, hasFailedRescue, isBeyondRescue, isFilledByKeys, suggestQuota } from '../../view/quota.ts';
 import { adviseSetting, toQuotaGoal } from '../../view/settings.ts';
@@ -44,7 +45,7 @@ export const quotaExhausted: CauseDefinition = {
   find: (context) => {
     const support = getFindings(context, ['alarm-nospace']);
     const fullest = findMaxReading(context.view.members, 'quotaUsedRatio');
-    const member = fullest?.member ?? context.view.members.find(({ access }) => access !== 'down');
+    const member = fullest?.member ?? context.view.members.find(isCallable);
     if (support.length === 0 || !member) return [];
     const hasSpace = fullest === undefined ? hasNoQuota(member.readings.quotaBytes) : fullest.value < 0.75;
     const smallQuota = hasSpace || adviseOtherAlarm(context) ? undefined : explainSmallQuota(context, support);

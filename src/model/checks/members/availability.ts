@@ -56,7 +56,7 @@ export const memberDownCheck: Check = {
     if (facts.clusterId === undefined || !hasIssue(member, 'api-unreachable')) return undefined;
     return {
       severity: 'warning',
-      text: `metrics are reachable, but the API is not: ${error ?? 'no response'}`,
+      text: `${sample.metrics ? 'metrics are reachable, but the API is not' : 'it runs, but its API is unreachable'}: ${error ?? 'no response'}`,
       remedy: 'Check its client port, certificate and --listen-client-urls. Its clients fail the same way.',
       source: 'Status of the member',
     };

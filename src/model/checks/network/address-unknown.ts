@@ -1,5 +1,5 @@
 import { joinLabels, joinNames, plural } from '../../../util/format.ts';
-import { hasOnlyTunnel, isReconnecting, lacksAddress } from '../../sample/access.ts';
+import { hasOnlyTunnel, hasPrivatePort, isReconnecting, lacksAddress } from '../../sample/access.ts';
 import type { MemberView } from '../../view/view.ts';
 import type { Check } from '../check.ts';
 import { findMisadvertisedMembers, findSharedAddress, type SharedAddress } from './advertised-urls.ts';
@@ -51,7 +51,9 @@ export type AddressProblem = { readonly text: string; readonly unknown: readonly
 );
 
 export function findAddressProblem(members: readonly MemberView[]): AddressProblem | undefined {
-  const unknown = members.filter(({ sample }) => lacksAddress(sample) && !isReconnecting(sample));
+  const unknown = members.filter(
+    ({ sample }) => lacksAddress(sample) && !isReconnecting(sample) && !hasPrivatePort(sample),
+  );
   if (unknown.some(({ sample }) => hasOnlyTunnel(sample)))
     return { kind: 'tunnel', text: `${joinLabels(unknown)} cannot be queried through Kubernetes`, unknown };
   const faulty = findMisadvertisedMembers(members);

@@ -1,18 +1,10 @@
-import { isLoopback, parseUrlHost } from '../../../util/address.ts';
-import type { MemberSample } from '../../sample/sample.ts';
+import { hasPrivatePort } from '../../sample/access.ts';
+import { advertisesLoopback, isLoopbackUrl } from '../../sample/client-urls.ts';
 import type { MemberView } from '../../view/view.ts';
-
-type MemberUrls = Pick<MemberSample, 'clientUrls' | 'peerUrls'>;
-
-const isLoopbackUrl = (url: string): boolean => isLoopback(parseUrlHost(url) ?? '');
-
-/** Whether all client URLs are like localhost or 0.0.0.0, although a peer URL has a routable address. */
-export const advertisesLoopback = ({ clientUrls, peerUrls }: MemberUrls): boolean =>
-  clientUrls.length > 0 && clientUrls.every(isLoopbackUrl) && !peerUrls.every(isLoopbackUrl);
 
 /** Finds members whose client URLs are all loopback, and so lead clients to the wrong host or member. */
 export function findMisadvertisedMembers(members: readonly MemberView[]): readonly MemberView[] {
-  if (members.length < 2) return [];
+  if (members.length < 2 || members.some(({ sample }) => hasPrivatePort(sample))) return [];
   return members.filter(({ id, sample }) => {
     const isUsedByOther = (url: string) =>
       members.some((other) => other.id !== id && other.sample.clientUrls.includes(url));

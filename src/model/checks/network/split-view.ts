@@ -4,6 +4,7 @@ import type { Moment } from '../../history/moment.ts';
 import { findLabelById } from '../../sample/access.ts';
 import type { MemberSample } from '../../sample/sample.ts';
 import { sumSeries } from '../../sample/series-index.ts';
+import { isCallable } from '../../view/members.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type Check, type CheckFinding, markUnmeasured } from '../check.ts';
 
@@ -28,8 +29,7 @@ export const splitViewCheck: Check = {
     [],
   unmeasured: ({ members }, { moment }) => {
     if (members.length < 2) return [];
-    if (members.filter(({ access }) => access !== 'down').length < 2)
-      return markUnmeasured('needs responses from two members');
+    if (members.filter(isCallable).length < 2) return markUnmeasured('needs responses from two members');
     const historySeconds = moment.historySeconds();
     if (historySeconds === 0) return markUnmeasured('needs a second sample');
     return historySeconds >= steadySeconds ? [] : markUnmeasured(steadySeconds - historySeconds);

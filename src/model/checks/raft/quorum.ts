@@ -12,7 +12,7 @@ import {
 } from '../../sample/access.ts';
 import { listSeries } from '../../sample/metric-set.ts';
 import type { Facts } from '../../view/facts.ts';
-import { hasOnlyLearners, listLeaderlessEndpoints } from '../../view/quorum.ts';
+import { hasOnlyLearners, isUnjudged, isVoter, listLeaderlessEndpoints } from '../../view/quorum.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type Check, sharedRemedies } from '../check.ts';
 
@@ -60,10 +60,13 @@ export const quorumMarginCheck: Check = {
   states: ['too-few-voters', 'no-tolerance'],
   diagnostic: 'health',
   inputs: 'Status of the voters',
-  evaluate: ({ quorum }, { moment }) => {
+  evaluate: ({ quorum, members }, { moment }) => {
     const { state, voters, healthy, needed } = quorum;
     // Voters that could not be queried might be healthy.
-    const unknown = countVoters(moment.sample).unobservable;
+    const witnessed = members.filter(
+      (member) => isVoter(member) && member.access === 'indirect' && !isUnjudged(member),
+    );
+    const unknown = countVoters(moment.sample).unobservable - witnessed.length;
     const maxHealthy = healthy + unknown;
     if (
       !areMembersKnown(moment.sample) ||
@@ -154,9 +157,10 @@ export function describeLeaderlessEndpoints(facts: Facts): string {
 
 function describeNoLeader(facts: Facts): string {
   const { quorum, members } = facts;
-  if (areMembersKnown(facts) && !hasOnlyLearners(facts))
+  const isOpaque = ({ access }: MemberView) => access === 'indirect';
+  if (areMembersKnown(facts) && !hasOnlyLearners(facts) && !members.some(isOpaque))
     return `${countResponding(facts)} of ${quorum.voters} voters respond and none sees a leader`;
-  const responding = members.filter(({ sample }) => hasResponded(sample));
+  const responding = members.filter((member) => hasResponded(member.sample) && !isOpaque(member));
   const texts = responding.map((member) => `${member.label} sees none${describeConnections(member)}`);
   return `${texts.join('; ')}; the view of the other members is unknown`;
 }

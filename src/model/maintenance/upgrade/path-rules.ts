@@ -10,6 +10,7 @@ import { getDistributionProfile } from '../../commands/distributions.ts';
 import { gateResults } from '../../core/gate-result.ts';
 import type { Step } from '../../core/step.ts';
 import { compareVersions, countMinorsApart, toMinorVersion } from '../../sample/versions.ts';
+import { explainOutOfReach, listOutOfReach } from '../../view/members.ts';
 import { findDowngradeTarget } from '../../view/version-direction.ts';
 import type { UpgradeContext, UpgradeRule } from './context.ts';
 
@@ -19,6 +20,7 @@ export const pathRules: readonly UpgradeRule[] = [
   checkKnownReleases,
   checkDistance,
   checkPatchRelease,
+  checkUnseenVersions,
   checkAuth,
   checkEnabledDowngrade,
   checkTargetAdvisories,
@@ -65,6 +67,16 @@ const listMembersAt = ({ members, target }: UpgradeContext, offset: -1 | 1) =>
   members.filter(
     ({ version }) => countMinorsApart(version, target) === 1 && Math.sign(compareVersions(version, target)) === offset,
   );
+
+/** The cluster version proves only the minor release of a member that cannot be queried. */
+function checkUnseenVersions({ facts, target, members }: UpgradeContext) {
+  const unseen = listOutOfReach(facts.members).filter(({ version }) => version === undefined);
+  if (unseen.length === 0) return [];
+  const isPatch = toMinorVersion(facts.clusterVersion ?? '') === toMinorVersion(target);
+  const text = `only ${joinLabels(members)} ${plural(members, 'is', 'are')} checked, because ${explainOutOfReach(unseen)}`;
+  const remedy = `run this command on ${joinLabels(unseen)} too, and go on if no host gives another reason`;
+  return [(isPatch ? note : unknown)('health', text, remedy)];
+}
 
 function checkKnownReleases({ facts, target }: UpgradeContext) {
   const isKnown = (version: string) =>

@@ -1,0 +1,61 @@
+import { isRefusal } from '../../model/sample/access.ts';
+import { advertisesLoopback, areAllOnLoopback, isLoopbackUrl } from '../../model/sample/client-urls.ts';
+import type { MemberSample, SampleError } from '../../model/sample/sample.ts';
+import { waitAtMost } from '../../system/deadline.ts';
+import { getOrCreate } from '../../util/collections.ts';
+import { toSampleError } from '../transport/etcd-error.ts';
+import type { EtcdClient, ListedMember } from '../transport/grpc/etcd-client.ts';
+import type { KnownCluster } from './known-cluster.ts';
+
+export type PrivatePorts = ReturnType<typeof createPrivatePorts>;
+
+const timeoutMs = 1000;
+/** The member's own host responds at once. */
+const waitMs = 200;
+
+/**
+ * Decides which members serve clients only on their own host, by design. With k0s, each one that advertises loopback
+ * does. Elsewhere all must advertise it, and one that listens on another address shows that its URL is a mistake.
+ */
+export function createPrivatePorts(cluster: KnownCluster, isByDistribution: boolean) {
+  /** The members that accept clients at a routable address, and the tests for that. The keys include the URLs. */
+  const open = new Set<string>();
+  const tests = new Map<string, Promise<void>>();
+  const toKey = ({ id, clientUrls }: ListedMember) => `${id} ${clientUrls}`;
+  const isOpen = (member: ListedMember) => open.has(toKey(member));
+  const isLocal = (member: ListedMember) => isLoopbackUrl(cluster.addresses(member)[0] ?? '');
+  const servesOnlyLoopback = (member: ListedMember) =>
+    advertisesLoopback(member) &&
+    !isOpen(member) &&
+    (isByDistribution || (areAllOnLoopback(cluster.members()) && !cluster.members().some(isOpen)));
+
+  async function testAddress(member: ListedMember, client: (endpoint: string) => EtcdClient): Promise<void> {
+    const address = cluster.addresses(member).find((url) => !isLoopbackUrl(url));
+    const error =
+      address &&
+      (await client(address)
+        .status(timeoutMs)
+        .then(() => undefined, toSampleError));
+    if (address && (!error || isListening(error))) open.add(toKey(member));
+  }
+
+  return {
+    /** The local member responds on loopback, so no poll shows whether it listens elsewhere too. */
+    testLocalMember: async (client: (endpoint: string) => EtcdClient): Promise<void> => {
+      const members = cluster.members();
+      if (isByDistribution || members.length < 2 || !areAllOnLoopback(members)) return;
+      const start = (member: ListedMember) => getOrCreate(tests, toKey(member), () => testAddress(member, client));
+      await waitAtMost(Promise.all(members.filter(isLocal).map(start)), waitMs);
+    },
+    recordPoll: (member: MemberSample): void => {
+      const isAccepted = member.status !== undefined || isListening(member.statusError);
+      if (isAccepted && advertisesLoopback(member) && !isLoopbackUrl(member.endpoint)) open.add(toKey(member));
+    },
+    isPrivate: (member: ListedMember): boolean => servesOnlyLoopback(member) && !isLocal(member),
+    /** An error at an address on which the local member never listens would mislead. */
+    listAddresses: (member: ListedMember): readonly string[] =>
+      cluster.addresses(member).filter((url) => isLoopbackUrl(url) || !isLocal(member) || !servesOnlyLoopback(member)),
+  };
+}
+
+const isListening = (error: SampleError | undefined): boolean => error?.kind === 'tls' || isRefusal(error);
