@@ -50,8 +50,8 @@ export const ignoreSlowWrites = (probe: WriteProbe): WriteProbe =>
   new Map([...probe].map(([id, result]) => [id, typeof result === 'object' && 'slow' in result ? 'stored' : result]));
 
 /**
- * The members that a drain relies on. A write through a failed one would only delay the answer. Those that cannot be
- * called store the writes that go through the leaving member.
+ * The members that a drain relies on. A write through a failed one would only delay the answer. If one cannot be
+ * called, the write goes through the leaving member, which replicates it.
  */
 export function listRemainingMembers({ members }: ClusterView, leavingId: string | undefined): readonly MemberView[] {
   const needsLeaving = members.some(({ id, indirect }) => id !== leavingId && indirect);

@@ -36,7 +36,7 @@ const publicSetting =
 const ordinaryFlag =
   /^--(?:initial-|(?:name|version|metrics|logger|log-outputs|enable-v2|socket-\S+|\S+-(?:urls|dir|cert-auth|notify-interval|corrupt-check)|\S*(?:cert|key|ca|config)-file)=)/;
 
-/** Those of etcd, kubeadm, RKE2, k0s and Kubespray. */
+/** The defaults of etcd, kubeadm, RKE2, k0s and Kubespray. */
 const defaults = new Set([
   ...[100, 250, 500].map((ms) => `--heartbeat-interval=${ms}`),
   ...[1000, 5000].map((ms) => `--election-timeout=${ms}`),

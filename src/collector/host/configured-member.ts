@@ -1,6 +1,6 @@
+import { isLoopbackUrl } from '../../model/sample/client-urls.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
 import { shorten } from '../../text/shorten.ts';
-import { isLoopback, parseUrlHost } from '../../util/address.ts';
 import type { Connection } from '../transport/connection.ts';
 
 /** A member that waits for its peers serves no member list, so its name and peer URL come from its settings. */
@@ -24,6 +24,6 @@ export function addConfiguredMember(
 function addNodeName(sample: ClusterSample): ClusterSample {
   const [only, ...others] = sample.members;
   const name = process.env.NODE_NAME;
-  if (!name || only === undefined || others.length > 0 || !isLoopback(parseUrlHost(only.endpoint) ?? '')) return sample;
+  if (!name || only === undefined || others.length > 0 || !isLoopbackUrl(only.endpoint)) return sample;
   return { ...sample, members: [{ ...only, name: shorten(name) }] };
 }

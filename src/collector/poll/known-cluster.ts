@@ -1,4 +1,5 @@
 import { isStatusDenied } from '../../model/sample/access.ts';
+import { isLoopbackUrl } from '../../model/sample/client-urls.ts';
 import {
   type ClusterCandidate,
   isLikelier,
@@ -14,7 +15,6 @@ import {
   type UnpolledMember,
 } from '../../model/sample/sample.ts';
 import { shorten } from '../../text/shorten.ts';
-import { isLoopback, parseUrlHost } from '../../util/address.ts';
 import { toEndpointKey } from '../transport/endpoint.ts';
 import { toSampleError } from '../transport/etcd-error.ts';
 import type { ListedMember } from '../transport/grpc/etcd-client.ts';
@@ -74,8 +74,7 @@ export function createKnownCluster(configured: readonly string[], expand: boolea
    */
   const listSameIdEndpoints = (): readonly string[] => {
     const [only, second] = listed();
-    if (configured.length < 2 || second || !only?.peerUrls.every((url) => isLoopback(parseUrlHost(url) ?? '')))
-      return [];
+    if (configured.length < 2 || second || !only?.peerUrls.every(isLoopbackUrl)) return [];
     const endpoints = configured.filter((endpoint) => getClusterId(endpoint) === clusterId);
     return endpoints.length < 2 ? [] : endpoints.toSorted((a, b) => Number(isCompared(b)) - Number(isCompared(a)));
   };

@@ -160,7 +160,7 @@ export function createMemberPoll(context: MemberPollContext) {
 const failoverErrors = new Set<SampleError['kind']>(['refused', 'dns', 'other', 'cluster-mismatch']);
 
 const maxFailures = 3;
-/** A private port is tried now and then, in case it is open after all. */
+/** A private port is retried at this interval, in case it has been opened. */
 const privateRetryMs = 30_000;
 
 /** Without a preferred address the order rotates, because one unresponsive address uses up the whole deadline. */

@@ -16,11 +16,11 @@ import {
 } from '../../model/recovery/evidence.ts';
 import { toUnpolledSample } from '../../model/recovery/shared-steps.ts';
 import { hasPrivatePort, isWitnessed } from '../../model/sample/access.ts';
-import { privatePortText } from '../../model/sample/client-urls.ts';
+import { isLoopbackUrl, privatePortText } from '../../model/sample/client-urls.ts';
 import type { SampleError } from '../../model/sample/sample.ts';
 import { explainOutOfReach } from '../../model/view/members.ts';
 import { toDisposable } from '../../system/disposable.ts';
-import { isLoopback, parseUrlHost } from '../../util/address.ts';
+import { isLoopback } from '../../util/address.ts';
 import { backupDiagnostic } from '../backup/backup.ts';
 import { hashKvDiagnostic } from '../hashkv.ts';
 import { collectDiagnosticResult, type DiagnosticInput } from '../run.ts';
@@ -61,8 +61,7 @@ export async function probeOccupant(
 
 /** The loopback URL of a remote member would lead to the local one. Snapshots of older 3.5 releases have no URL. */
 function pickClientUrl({ clientUrls, peerUrls }: StoredMember): string | undefined {
-  const isLocal = (url: string) => isLoopback(parseUrlHost(url) ?? '');
-  return clientUrls.find((url) => !isLocal(url) || peerUrls.some(isLocal));
+  return clientUrls.find((url) => !isLoopbackUrl(url) || peerUrls.some(isLoopbackUrl));
 }
 
 /** The peer port shows only whether etcd is running. */

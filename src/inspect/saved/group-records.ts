@@ -1,5 +1,6 @@
 import { roundIdLikeJq } from '../../model/files/saved-evidence.ts';
-import { isLoopback, parseUrlHost, stripUrlScheme } from '../../util/address.ts';
+import { isLoopbackUrl } from '../../model/sample/client-urls.ts';
+import { stripUrlScheme } from '../../util/address.ts';
 import { getOrCreate, incrementCount } from '../../util/collections.ts';
 import { type AnyStatusRecord, isStatusRecord } from './partial-status.ts';
 import { type LocatedRecord, type RecordOfKind, selectRecords } from './records.ts';
@@ -97,4 +98,4 @@ export const toSavedAddress = (url: string): string =>
     .replace(/\/$/, '')
     .replace(/^localhost:/, '127.0.0.1:');
 
-export const isLocalAddress = (address: string): boolean => isLoopback(parseUrlHost(`http://${address}`) ?? '');
+export const isLocalAddress = (address: string): boolean => isLoopbackUrl(`http://${address}`);

@@ -45,7 +45,7 @@ export function createTrafficTracker(): (members: readonly MemberSample[]) => (i
       const direct = others.filter(({ member }) => member.metrics?.relay === undefined);
       const asked = direct.length > 0 ? direct : others;
       if (getPeerLinkState(id, listMetricSets(asked.map(({ member }) => member))) === 'lost') return 'disconnected';
-      const results = asked.map(({ member, pages }) => listenTo(id, member, pages));
+      const results = asked.map(({ member, pages }) => classifyTraffic(id, member, pages));
       return peerTrafficStates.find((state) => results.includes(state)) ?? 'unclear';
     };
   };
@@ -64,7 +64,7 @@ const toEpoch = ({ set }: MetricsSample): string => epochFamilies.map((family) =
 const findStart = (pages: readonly MetricsSample[], seconds: number): MetricsSample | undefined =>
   pages.findLast(({ mono }) => (pages.at(-1)?.mono ?? 0) - mono >= seconds * 1000 - 100);
 
-function listenTo(id: string, observer: MemberSample, pages: readonly MetricsSample[]): PeerTraffic {
+function classifyTraffic(id: string, observer: MemberSample, pages: readonly MetricsSample[]): PeerTraffic {
   const [first, last] = [pages[0], pages.at(-1)];
   if (first === undefined || last === undefined) return 'unclear';
   const increase = (from: MetricsSample, family: string, where: Readonly<Record<string, string>>) =>

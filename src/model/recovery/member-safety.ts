@@ -1,4 +1,3 @@
-import { isLoopback, parseUrlHost } from '../../util/address.ts';
 import { joinLabels } from '../../util/format.ts';
 import { capitalize } from '../../util/strings.ts';
 import type { Refusal } from '../core/gate-result.ts';
@@ -7,6 +6,7 @@ import { listGateProblems } from '../maintenance/gates.ts';
 import { findLargestGroup } from '../maintenance/peer-links.ts';
 import { explainIneligibility } from '../maintenance/voter-problems.ts';
 import { getQuorumSize, isUnobservable, lacksAddress } from '../sample/access.ts';
+import { isLoopbackUrl } from '../sample/client-urls.ts';
 import { hasConnectedPeer } from '../sample/peer-link-state.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { hasIssue } from '../view/member-state.ts';
@@ -123,7 +123,7 @@ export function checkJoin(evidence: ReplacementEvidence, { peerUrls }: MemberSam
       where: 'or replace that member',
       command: buildEtcdocCommand(evidence, sh`rescue member ${owner.label}`),
     });
-  const isLocal = (urls: readonly string[]) => urls.some((url) => isLoopback(parseUrlHost(url) ?? ''));
+  const isLocal = (urls: readonly string[]) => urls.some(isLoopbackUrl);
   const other = members.find(({ sample }) => isLocal(sample.peerUrls) !== isLocal(peerUrls));
   return (
     other &&

@@ -108,7 +108,7 @@ function describeProcess({ moment }: CauseContext, { pid, startedAt, listeners, 
 
 function describeStart(subject: string, unusual: readonly string[] = []): string | undefined {
   // A long value, such as a list of cipher suites, does not fit on a line.
-  const flags = unusual.map((flag) => (flag.length > 60 ? flag.slice(0, flag.indexOf('=')) : flag));
+  const flags = unusual.map((flag) => (flag.length > 60 ? flag.replace(/=.*/, '') : flag));
   return flags.length === 0 ? undefined : `${subject} was started with ${joinFirstFew(flags, 4)}`;
 }
 

@@ -1,7 +1,7 @@
-import { isLoopback, parseUrlHost } from '../../../util/address.ts';
 import { quoteShellArg } from '../../../util/strings.ts';
 import type { Commands } from '../../commands/commands.ts';
 import { type CommandStep, type DisruptiveStep, disruptive } from '../../core/step.ts';
+import { isLoopbackUrl } from '../../sample/client-urls.ts';
 import type { Facts } from '../../view/facts.ts';
 import type { MemberView } from '../../view/view.ts';
 import type { CauseContext } from '../cause-definition.ts';
@@ -27,7 +27,7 @@ export function adviseMemberAdd(
   peerUrls: readonly string[],
 ): DisruptiveStep {
   // Remote peers would resolve a loopback URL to their own host.
-  const isLocal = peerUrls.some((url) => isLoopback(parseUrlHost(url) ?? '')) && !isLoopbackCluster(context);
+  const isLocal = peerUrls.some(isLoopbackUrl) && !isLoopbackCluster(context);
   const isTaken = context.view.members.some(({ sample, access }) => sample.name === name && access !== 'down');
   const urls = peerUrls.length === 0 || isLocal ? 'PEER_URL' : peerUrls.join(',');
   const newName = isTaken ? 'OTHER_NAME' : name || 'NAME';
@@ -35,7 +35,7 @@ export function adviseMemberAdd(
 }
 
 const isLoopbackCluster = ({ view }: CauseContext): boolean =>
-  view.members.every(({ sample }) => sample.peerUrls.every((url) => isLoopback(parseUrlHost(url) ?? '')));
+  view.members.every(({ sample }) => sample.peerUrls.every(isLoopbackUrl));
 
 /** Returns undefined unless every member has a unique name and a peer URL. */
 function formatInitialCluster(members: readonly InitialMember[]): string | undefined {

@@ -1,4 +1,4 @@
-import { isLoopback, parseUrlHost, parseUrlPort, stripUrlScheme } from '../../../util/address.ts';
+import { parseUrlHost, parseUrlPort, stripUrlScheme } from '../../../util/address.ts';
 import { formatDuration, joinNames, plural } from '../../../util/format.ts';
 import { quoteShellArg } from '../../../util/strings.ts';
 import {
@@ -12,6 +12,7 @@ import { isPresent, onHost, type Step } from '../../core/step.ts';
 import { timings } from '../../core/timings.ts';
 import { measureMemberStreak } from '../../history/member-history.ts';
 import { isHostUnreachable, seesLeader } from '../../sample/access.ts';
+import { isLoopbackUrl } from '../../sample/client-urls.ts';
 import type { Finding } from '../../view/finding.ts';
 import { isStarting } from '../../view/member-state.ts';
 import { isPeerPortWaiting } from '../../view/starting.ts';
@@ -185,7 +186,7 @@ function advisePeerChecks({ commands }: CauseContext, target: PolledTarget, targ
     : 'tests the connection from its peers';
   // A probed URL that no member list confirms has the endpoint's host, and other hosts cannot use a loopback address.
   const isListed = target.sample.peerUrls !== undefined || knownPeers.some(({ peerUrls }) => peerUrls[0] === ownUrl);
-  const isHostUnknown = !isListed && targets.length === 1 && isLoopback(parseUrlHost(ownUrl ?? '') ?? '');
+  const isHostUnknown = !isListed && targets.length === 1 && isLoopbackUrl(ownUrl ?? '');
   return [
     targets.length === 1 &&
       'Check whether the other members are running (pass all of them with --endpoints), and start those that are not',

@@ -1,4 +1,4 @@
-import { isLoopback, parseUrlHost, stripUrlScheme } from '../../../util/address.ts';
+import { parseUrlHost, stripUrlScheme } from '../../../util/address.ts';
 import { joinLabels } from '../../../util/format.ts';
 import { getClientPort, getPeerPort } from '../../commands/endpoint.ts';
 import { addRemark, type Optional, onHost, type Step } from '../../core/step.ts';
@@ -6,6 +6,7 @@ import { timings } from '../../core/timings.ts';
 import { countActiveLinks } from '../../history/link-evidence.ts';
 import { measureMemberStreak } from '../../history/member-history.ts';
 import { seesLeader } from '../../sample/access.ts';
+import { isLoopbackUrl } from '../../sample/client-urls.ts';
 import type { MemberSample } from '../../sample/sample.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type CauseContext, detail, type PossibleCause } from '../cause-definition.ts';
@@ -118,7 +119,7 @@ function guessPeerUrl({ peerPort, peerUrls, clientUrls, endpoint }: MemberSample
   if (!isRefused) return 'PEER_URL';
   const stripPort = (url: string) => stripUrlScheme(url).replace(/:\d+\/?$/, '');
   const hosts = [...clientUrls, endpoint].map(stripPort);
-  const remoteHost = hosts.find((host) => !isLoopback(parseUrlHost(`http://${host}`) ?? ''));
+  const remoteHost = hosts.find((host) => !isLoopbackUrl(`http://${host}`));
   const host = hosts.includes(stripPort(listed)) ? stripPort(listed) : (remoteHost ?? stripPort(listed));
   return `${listed.split(':')[0]}://${host}:PORT`;
 }

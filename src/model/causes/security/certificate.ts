@@ -226,7 +226,7 @@ const adviceByCode: Readonly<Record<TlsErrorCode, (context: TlsContext) => TlsAd
   }),
   'server-auto-tls': ({ subject }) => ({
     headline: `The certificate of ${subject} is self-signed, so no CA can verify it.`,
-    steps: ['Pass --insecure-skip-tls-verify. On a node of the cluster, discovery does that by itself'],
+    steps: ['Pass --insecure-skip-tls-verify. On a node of the cluster, discovery does that automatically'],
   }),
   'server-name-mismatch': ({ subject, commands, showServingCert }) => ({
     headline: `The serving certificate of ${subject} does not match the address.`,

@@ -157,10 +157,10 @@ export function describeLeaderlessEndpoints(facts: Facts): string {
 
 function describeNoLeader(facts: Facts): string {
   const { quorum, members } = facts;
-  const isOpaque = ({ access }: MemberView) => access === 'indirect';
-  if (areMembersKnown(facts) && !hasOnlyLearners(facts) && !members.some(isOpaque))
+  const isIndirect = ({ access }: MemberView) => access === 'indirect';
+  if (areMembersKnown(facts) && !hasOnlyLearners(facts) && !members.some(isIndirect))
     return `${countResponding(facts)} of ${quorum.voters} voters respond and none sees a leader`;
-  const responding = members.filter((member) => hasResponded(member.sample) && !isOpaque(member));
+  const responding = members.filter((member) => hasResponded(member.sample) && !isIndirect(member));
   const texts = responding.map((member) => `${member.label} sees none${describeConnections(member)}`);
   return `${texts.join('; ')}; the view of the other members is unknown`;
 }

@@ -1,9 +1,9 @@
-import { isLoopback, parseUrlHost } from '../../../util/address.ts';
 import { formatDuration } from '../../../util/format.ts';
 import { formatDay } from '../../../util/time.ts';
 import type { Levels } from '../../metrics/registry/entry.ts';
 import { findBreachedLevel } from '../../metrics/thresholds.ts';
 import { findPeerCertificate } from '../../sample/certificate-faults.ts';
+import { isLoopbackUrl } from '../../sample/client-urls.ts';
 import type { Facts } from '../../view/facts.ts';
 import { type Check, type CheckFinding, listUnmeasured, sharedRemedies } from '../check.ts';
 
@@ -111,5 +111,5 @@ const isSecure = (url: string) => url.startsWith('https:');
 /** A plaintext loopback URL is acceptable if the member also has a TLS URL. */
 function findPlaintextUrls(urls: readonly string[]): readonly string[] {
   const plain = urls.filter((url) => url.startsWith('http:'));
-  return urls.some(isSecure) ? plain.filter((url) => !isLoopback(parseUrlHost(url) ?? '')) : plain;
+  return urls.some(isSecure) ? plain.filter((url) => !isLoopbackUrl(url)) : plain;
 }

@@ -74,7 +74,7 @@ function checkUnseenVersions({ facts, target, members }: UpgradeContext) {
   if (unseen.length === 0) return [];
   const isPatch = toMinorVersion(facts.clusterVersion ?? '') === toMinorVersion(target);
   const text = `only ${joinLabels(members)} ${plural(members, 'is', 'are')} checked, because ${explainOutOfReach(unseen)}`;
-  const remedy = `run this command on ${joinLabels(unseen)} too, and go on if no host gives another reason`;
+  const remedy = `run this command on ${joinLabels(unseen)} too, and continue if no host reports another problem`;
   return [(isPatch ? note : unknown)('health', text, remedy)];
 }
 
