@@ -5,17 +5,28 @@ export type Sources = Readonly<Record<string, string>>;
 
 export type Violation = { readonly path: string; readonly problem: string };
 
+/** The tools around the monitor. The `model` and `report` folders of each are layers of their own. */
+const tools = ['actions', 'inspect', 'recovery'] as const;
+const toolLayers = tools.flatMap((tool) => [tool, `${tool}/model`, `${tool}/report`]);
+
 /** The layers that each layer can import, including types. Every layer can also import `util`. */
 const allowedImports = {
-  cli: ['actions', 'collector', 'daemon', 'diagnostics', 'inspect', 'loop', 'model', 'report', 'system', 'text', 'ui'],
+  cli: [...toolLayers, 'collector', 'daemon', 'diagnostics', 'loop', 'model', 'report', 'system', 'text', 'ui'],
   daemon: ['collector', 'loop', 'model', 'report', 'system', 'text'],
-  actions: ['collector', 'diagnostics', 'model', 'system', 'text'],
-  diagnostics: ['collector', 'inspect', 'model', 'system', 'text'],
-  inspect: ['collector', 'model', 'system', 'text'],
+  ui: ['actions/model', 'model', 'text'],
+  actions: ['actions/model', 'collector', 'diagnostics', 'model', 'system', 'text'],
+  'actions/report': ['actions/model', 'model', 'report', 'text'],
+  'actions/model': ['model'],
+  recovery: ['recovery/model', 'collector', 'diagnostics', 'inspect', 'inspect/model', 'model', 'system', 'text'],
+  'recovery/report': ['recovery/model', 'model', 'report', 'text'],
+  'recovery/model': ['inspect/model', 'model'],
+  diagnostics: ['collector', 'inspect', 'inspect/model', 'model', 'system', 'text'],
+  inspect: ['inspect/model', 'collector', 'model', 'system', 'text'],
+  'inspect/report': ['inspect/model', 'model', 'report', 'text'],
+  'inspect/model': ['model'],
   loop: ['collector', 'model', 'system', 'text'],
   collector: ['model', 'system', 'text'],
   report: ['model', 'text'],
-  ui: ['model', 'text'],
   model: [],
   system: [],
   text: [],
@@ -33,6 +44,7 @@ const moduleOrder: Readonly<Partial<Record<Layer, readonly string[]>>> = {
     'metrics',
     'view',
     'commands',
+    'releases',
     'checks',
     'maintenance',
     'causes',
@@ -40,9 +52,6 @@ const moduleOrder: Readonly<Partial<Record<Layer, readonly string[]>>> = {
     'rules',
     'alerts',
     'timeline',
-    'actions',
-    'files',
-    'recovery',
   ],
   collector: [
     'discovery',
@@ -99,11 +108,11 @@ export function findModuleOrderViolations(sources: Sources): Violation[] {
   });
 }
 
-/** The model and `util` must not use a package, a built-in module or the clock. */
+/** Every model and `util` must not use a package, a built-in module or the clock. */
 export function findImpureCode(sources: Sources): Violation[] {
   return Object.entries(sources).flatMap(([path, text]) => {
     const layer = findLayer(path);
-    if (layer !== 'model' && layer !== 'util') return [];
+    if (layer !== 'util' && !layer?.endsWith('model')) return [];
     const foreign = listImports(text).filter((specifier) => !specifier.startsWith('.'));
     const clock = clocks.exec(lex(text).code)?.[0];
     return [
@@ -225,8 +234,8 @@ function checkImport(layer: Layer, path: string, specifier: string): string | un
 }
 
 function findLayer(path: string): Layer | undefined {
-  const name = /^src\/([^/]+)\//.exec(path)?.[1];
-  return name !== undefined && Object.hasOwn(allowedImports, name) ? (name as Layer) : undefined;
+  const [, top, folder] = /^src\/([^/]+)\/(?:([^/]+)\/)?/.exec(path) ?? [];
+  return [`${top}/${folder}`, top].find((name): name is Layer => Object.hasOwn(allowedImports, name ?? ''));
 }
 
 /** A module is a folder directly below a layer. Returns undefined for a file at the top of a layer. */

@@ -146,6 +146,10 @@ describe('layers', () => {
     ['src/collector/a.ts', "type X = import('../ui/b.ts').X;"],
     ['src/model/a.ts', "import type { X } from '../collector/b.ts';"],
     ['src/util/a.ts', "import type { X } from '../model/b.ts';"],
+    ['src/model/a.ts', "import type { X } from '../recovery/model/b.ts';"],
+    ['src/inspect/model/a.ts', "import type { X } from '../b.ts';"],
+    ['src/recovery/report/a.ts', "import { x } from '../b.ts';"],
+    ['src/ui/a.ts', "import { x } from '../actions/b.ts';"],
     ['src/model/deep/a.ts', "import type { X } from '../../text/b.ts';"],
     ['src/ui/a.ts', "import x from '../../test/b.ts';"],
     ['src/ui/a.ts', "import x from '../elsewhere/b.ts';"],
@@ -155,6 +159,7 @@ describe('layers', () => {
     ['src/cli/a.ts', "import x from '../ui/b.tsx'; import y from '../../package.json' with { type: 'json' };"],
     ['src/ui/a.ts', "import { x } from '../model/b.ts'; import { y } from './panes/c.ts';"],
     ['src/system/a.ts', "import { x } from '../util/b.ts';"],
+    ['src/ui/a.ts', "import { x } from '../actions/model/b.ts';"],
     ['src/diagnostics/a.ts', "import { x } from '../collector/b.ts';"],
     ['src/ui/a.ts', "// import { x } from '../cli/b.ts';\nconst text = \"import x from '../cli/b.ts'\";"],
     ['src/ui/a.ts', "const text = `import x from '../cli/b.ts'`; const r = /from '..\\/cli/;"],
@@ -305,8 +310,9 @@ describe('long files', () => {
     expect(findLongFiles({ 'src/collector/transport/grpc/gen/etcd_pb.ts': lines(999) })).toEqual([]));
 });
 
-test('util must be as pure as the model', () =>
-  expect(findImpureCode({ 'src/util/a.ts': "import 'node:fs'; Date.now();" })).toHaveLength(2));
+test.each(['util', 'actions/model', 'inspect/model', 'recovery/model'])('%s must be as pure as the model', (folder) =>
+  expect(findImpureCode({ [`src/${folder}/a.ts`]: "import 'node:fs'; Date.now();" })).toHaveLength(2),
+);
 
 test('an export name in two files is reported, but an overload is not', () => {
   const sources = { 'a.ts': 'export function run(): void;\nexport function run() {}', 'b.ts': 'export const run = 1;' };

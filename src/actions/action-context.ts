@@ -1,11 +1,11 @@
 import type { KeepAlive } from '../collector/transport/grpc/writing-client.ts';
 import type { MemberClients } from '../collector/transport/member-clients.ts';
 import type { LocalConnection } from '../collector/wal/local-connection.ts';
-import type { ActionEvent, StepOutcome } from '../model/actions/outcome.ts';
-import type { NamedMember, PlanStep } from '../model/actions/plan.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
 import { dayMs } from '../util/time.ts';
 import type { Lock } from './lock.ts';
+import type { ActionEvent, StepOutcome } from './model/outcome.ts';
+import type { NamedMember, PlanStep } from './model/plan.ts';
 import type { SnapshotOutput } from './snapshot-transfer.ts';
 
 export type ActionOptions = {

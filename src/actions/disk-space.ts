@@ -1,9 +1,9 @@
 import { etcdReserveBytes } from '../collector/etcd-files/wal-file.ts';
 import type { LocalConnection } from '../collector/wal/local-connection.ts';
 import { type DataLocation, resolveWalDirectory } from '../collector/wal/wal-files.ts';
-import type { LocalDiskSpace } from '../model/actions/space.ts';
 import { guardedFs } from '../system/guarded-fs/guarded-fs.ts';
 import { formatBytes } from '../util/format.ts';
+import type { LocalDiskSpace } from './model/space.ts';
 
 /**
  * Returns an error message if the bytes do not fit, or undefined if they fit or the free space is unknown. Keeps a

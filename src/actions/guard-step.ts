@@ -1,12 +1,12 @@
 import type { MemberWatch } from '../collector/poll/watch-members.ts';
-import type { ActionEvent } from '../model/actions/outcome.ts';
-import type { PlanStep } from '../model/actions/plan.ts';
-import { changesCluster, checkStepGuard, isUndo } from '../model/actions/steps.ts';
 import { blocked, type GuardResult, notChecked, passed } from '../model/core/guard.ts';
 import { describeWriteFailures, findVoterProblem } from '../model/maintenance/voter-problems.ts';
 import { isVoter } from '../model/view/quorum.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import { type StepContext, toProgress } from './action-context.ts';
+import type { ActionEvent } from './model/outcome.ts';
+import type { PlanStep } from './model/plan.ts';
+import { changesCluster, checkStepGuard, isUndo } from './model/steps.ts';
 import { sampleUntil } from './watch-cluster.ts';
 import { applyProbe, probeWrites } from './write-probe.ts';
 

@@ -1,6 +1,6 @@
 import { isAlarmRefusal, isDenied } from '../collector/transport/grpc/rpc-errors.ts';
 import type { MemberClients } from '../collector/transport/member-clients.ts';
-import { readLeaseClock } from '../model/history/restart-evidence.ts';
+import { readLeaseClock } from '../model/history/episodes/restart-evidence.ts';
 import { seesLeader } from '../model/sample/access.ts';
 import { isPreparedLock, type LeaseClock } from '../model/sample/lock-sample.ts';
 import type { ClusterSample, MemberSample } from '../model/sample/sample.ts';

@@ -3,18 +3,18 @@ import type { KeyWithValue } from '../collector/transport/grpc/etcd-client.ts';
 import { isAlarmRefusal, isDenied } from '../collector/transport/grpc/rpc-errors.ts';
 import { decodeLock, encodeLock, lockKey } from '../collector/transport/lock-key.ts';
 import type { MemberClients } from '../collector/transport/member-clients.ts';
-import type { ActionEvent } from '../model/actions/outcome.ts';
-import type { ActionPlan, PlanStep } from '../model/actions/plan.ts';
-import { isDisruptive } from '../model/actions/steps.ts';
 import { blocked, type GuardResult, notChecked, passed } from '../model/core/guard.ts';
 import { formatStep } from '../model/core/step.ts';
 import { timings } from '../model/core/timings.ts';
 import { describeLock, isLockObsolete, toPreparedLock } from '../model/maintenance/lock.ts';
 import type { LeaseClock, MaintenanceLock } from '../model/sample/lock-sample.ts';
-import { hasIssue, isUnavailable } from '../model/view/member-state.ts';
+import { hasIssue, isUnavailable } from '../model/view/members/member-state.ts';
 import { isVoter } from '../model/view/quorum.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
 import { errorMessage } from '../text/errors.ts';
+import type { ActionEvent } from './model/outcome.ts';
+import type { ActionPlan, PlanStep } from './model/plan.ts';
+import { isDisruptive } from './model/steps.ts';
 import { pause } from './pause.ts';
 
 export type LockContext = Pick<MemberClients, 'client' | 'writer'> & {

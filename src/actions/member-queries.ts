@@ -2,13 +2,13 @@ import type { Connection } from '../collector/transport/connection.ts';
 import { createEtcdClient } from '../collector/transport/grpc/etcd-client.ts';
 import { createClientContext, createMemberClients } from '../collector/transport/member-clients.ts';
 import { type CallResult, tryCall } from '../diagnostics/member-calls.ts';
-import type { ChosenMembers } from '../model/actions/defrag.ts';
-import type { MemberHealth } from '../model/actions/outcome.ts';
 import { findLabelById, isOutOfReach, isStatusDenied } from '../model/sample/access.ts';
 import { formatStatusError } from '../model/view/alarms.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
 import { toDisposable } from '../system/disposable.ts';
 import { errorMessage } from '../text/errors.ts';
+import type { ChosenMembers } from './model/defrag.ts';
+import type { MemberHealth } from './model/outcome.ts';
 import { watchCluster } from './watch-cluster.ts';
 
 /** Checks each member with a status request and a read. Returns undefined if canceled. */

@@ -3,23 +3,6 @@ import type { Connection } from '../collector/transport/connection.ts';
 import { isDenied } from '../collector/transport/grpc/rpc-errors.ts';
 import { createMemberClients } from '../collector/transport/member-clients.ts';
 import { type LocalConnection, resolveLocalDirectories } from '../collector/wal/local-connection.ts';
-import {
-  type ActionEvent,
-  concludeAction,
-  findLostEffects,
-  listFailedVoters,
-  type StepOutcome,
-} from '../model/actions/outcome.ts';
-import { type ActionPlan, isPlan, type NoPlan, type PlanStep } from '../model/actions/plan.ts';
-import type { LocalDiskSpace } from '../model/actions/space.ts';
-import {
-  changesCluster,
-  checkStep,
-  getStepName,
-  isDisruptive,
-  isUndo,
-  type StepVerdict,
-} from '../model/actions/steps.ts';
 import { type AskUser, requireConsent } from '../model/core/consent.ts';
 import type { GuardResult } from '../model/core/guard.ts';
 import { grantLockPermission, lockPermission } from '../model/maintenance/lock.ts';
@@ -41,6 +24,16 @@ import { readLocalDisk } from './disk-space.ts';
 import { checkSameCluster, guardStep } from './guard-step.ts';
 import { createLeaseClockReader } from './lease-clock.ts';
 import { createLock, LockDeniedError } from './lock.ts';
+import {
+  type ActionEvent,
+  concludeAction,
+  findLostEffects,
+  listFailedVoters,
+  type StepOutcome,
+} from './model/outcome.ts';
+import { type ActionPlan, isPlan, type NoPlan, type PlanStep } from './model/plan.ts';
+import type { LocalDiskSpace } from './model/space.ts';
+import { changesCluster, checkStep, getStepName, isDisruptive, isUndo, type StepVerdict } from './model/steps.ts';
 import { pause } from './pause.ts';
 import { runCompareStep, runDisarmStep, runGrowthStep, runTryWriteStep } from './steps/alarm-recovery.ts';
 import { runReadyStep } from './steps/drain.ts';

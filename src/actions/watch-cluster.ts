@@ -1,10 +1,10 @@
 import { type MemberWatch, watchMembers } from '../collector/poll/watch-members.ts';
 import type { Connection } from '../collector/transport/connection.ts';
-import type { NamedMember } from '../model/actions/plan.ts';
-import { omitMembers } from '../model/actions/preconditions.ts';
 import { isOutOfReach } from '../model/sample/access.ts';
 import type { ClusterSample } from '../model/sample/sample.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
+import type { NamedMember } from './model/plan.ts';
+import { omitMembers } from './model/preconditions.ts';
 import { pause } from './pause.ts';
 
 type WatchOptions = {

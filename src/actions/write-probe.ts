@@ -1,7 +1,7 @@
 import type { MemberClients } from '../collector/transport/member-clients.ts';
 import { explainIneligibility } from '../model/maintenance/voter-problems.ts';
 import { metricRegistry } from '../model/metrics/registry.ts';
-import { hasIssue } from '../model/view/member-state.ts';
+import { hasIssue } from '../model/view/members/member-state.ts';
 import { isVoter } from '../model/view/quorum.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
 import { errorMessage } from '../text/errors.ts';

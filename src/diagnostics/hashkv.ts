@@ -1,5 +1,5 @@
 import { isAlarmActive } from '../model/view/alarms.ts';
-import { listOutOfReach } from '../model/view/members.ts';
+import { listOutOfReach } from '../model/view/members/members.ts';
 import type { MemberView } from '../model/view/view.ts';
 import { joinLabels, plural } from '../util/format.ts';
 import type { Conclusion, DiagnosticContext, MemberDiagnostic } from './diagnostic.ts';

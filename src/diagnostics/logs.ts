@@ -1,4 +1,5 @@
 import { canSeeJournal } from '../collector/discovery/visibility.ts';
+import { type Contradiction, findContradictions } from '../inspect/model/contradictions.ts';
 import type { SavedOutputResult } from '../inspect/saved/assess.ts';
 import { collectSavedOutput, createBundleScan } from '../inspect/saved/collect.ts';
 import type { SavedFile } from '../inspect/saved/detect.ts';
@@ -6,7 +7,6 @@ import { adviseReplacement } from '../model/causes/members/join-steps.ts';
 import { createCommands } from '../model/commands/commands.ts';
 import { isBreached } from '../model/core/severity.ts';
 import { addRemark, type Step, toShortStep } from '../model/core/step.ts';
-import { type Contradiction, findContradictions } from '../model/files/contradictions.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import { formatSeconds, orDash, plural } from '../util/format.ts';
 import { sumBy } from '../util/math.ts';

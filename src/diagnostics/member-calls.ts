@@ -1,6 +1,6 @@
 import { EtcdError } from '../collector/transport/etcd-error.ts';
 import { isOutOfReach, isStatusDenied } from '../model/sample/access.ts';
-import { explainOutOfReach, listOutOfReach } from '../model/view/members.ts';
+import { explainOutOfReach, listOutOfReach } from '../model/view/members/members.ts';
 import type { MemberRole, MemberView } from '../model/view/view.ts';
 import { awaitWithTimeout } from '../system/deadline.ts';
 import { errorMessage } from '../text/errors.ts';

@@ -1,6 +1,6 @@
 import { parseKeyScope } from '../collector/etcd-files/keys.ts';
-import { evaluateConditions } from '../model/checks/config/conditions.ts';
 import { findRequestError, requestErrors } from '../model/core/etcd-errors.ts';
+import { evaluateConditions } from '../model/releases/conditions.ts';
 import { handledCallsFamily, listPossibleErrors, rejectionKinds } from '../model/sample/client-errors.ts';
 import { sumSeries } from '../model/sample/series-index.ts';
 import { countActiveLeases } from '../model/view/leases.ts';

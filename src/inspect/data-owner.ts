@@ -7,10 +7,10 @@ import { readUnit } from '../collector/discovery/systemd/read-unit.ts';
 import { readHostYaml, toYamlList } from '../collector/discovery/yaml-values.ts';
 import { listWalFiles } from '../collector/etcd-files/wal-file.ts';
 import { getDistributionProfile } from '../model/commands/distributions.ts';
-import type { DataDirSummary, OwnerMismatch } from '../model/files/inspection.ts';
 import { runDeferredReads } from '../system/guarded-fs/deferred-fs.ts';
 import { tryOr } from '../system/try-or.ts';
 import { getNested } from '../util/json.ts';
+import type { DataDirSummary, OwnerMismatch } from './model/inspection.ts';
 
 type DataPaths = NonNullable<DataDirSummary['paths']>;
 type EtcdUser = { readonly uid: number; readonly configuredIn?: string | undefined };

@@ -1,5 +1,5 @@
 import { readFileSync, statfsSync, statSync } from 'node:fs';
-import type { FileLock } from '../model/files/database.ts';
+import type { FileLock } from './model/database.ts';
 
 /** Each tmpfs numbers its inodes from 1, so an inode alone does not identify a file there. */
 const tmpfsMagic = 0x01021994;

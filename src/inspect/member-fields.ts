@@ -1,9 +1,9 @@
 import { readMember } from '../collector/etcd-files/database-entries.ts';
-import type { StoredMember } from '../model/files/database.ts';
-import type { EntryDetails } from '../model/files/entry-details.ts';
 import { redactUrls } from '../text/clean.ts';
 import { shorten, shortenAll } from '../text/shorten.ts';
 import { tryParseJson } from '../util/json.ts';
+import type { StoredMember } from './model/database.ts';
+import type { EntryDetails } from './model/entry-details.ts';
 
 /** Takes an entry of the database's `members` bucket. */
 export function readStoredMember(key: Buffer, value: Buffer): StoredMember {

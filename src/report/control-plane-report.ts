@@ -1,4 +1,4 @@
-import { describeControlPlane } from '../model/view/control-plane.ts';
+import { describeControlPlane } from '../model/view/nodes/control-plane.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import { formatIsoTime } from '../util/time.ts';
 import { wrapParagraph } from './text-layout.ts';

@@ -3,9 +3,9 @@ import { getShownValue, hasNoQuota, type Reading } from '../model/core/reading.t
 import { getSeverityMarker, severityLabels } from '../model/core/severity.ts';
 import { type MetricId, metricRegistry } from '../model/metrics/registry.ts';
 import { explainFailedSetup } from '../model/view/failed-discovery.ts';
-import { formatApplyLag } from '../model/view/health.ts';
+import { formatApplyLag } from '../model/view/members/health.ts';
+import { formatHealth } from '../model/view/nodes/reboots.ts';
 import { hasNoLeader, isQuorumUnobservable } from '../model/view/quorum.ts';
-import { formatHealth } from '../model/view/reboots.ts';
 import { shortenViewNames } from '../model/view/short-names.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
 import { clean, cleanLines } from '../text/clean.ts';

@@ -1,9 +1,9 @@
 // @module-tag safety
 
 import { expect, test } from 'vitest';
+import type { ActionEvent } from '../../src/actions/model/outcome.ts';
+import type { ActionPlan } from '../../src/actions/model/plan.ts';
 import { runPlan } from '../../src/actions/run-action.ts';
-import type { ActionEvent } from '../../src/model/actions/outcome.ts';
-import type { ActionPlan } from '../../src/model/actions/plan.ts';
 import { startCluster } from '../lab/cluster.ts';
 import { toLabConnection } from '../lab/connection.ts';
 import { moveLeader, waitForLeader } from '../lab/leadership.ts';

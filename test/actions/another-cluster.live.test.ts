@@ -1,9 +1,9 @@
 // @module-tag safety
 
 import { expect, test } from 'vitest';
+import type { ActionResult } from '../../src/actions/model/outcome.ts';
+import { planCompaction } from '../../src/actions/model/single-step.ts';
 import { prepareAction } from '../../src/actions/run-action.ts';
-import type { ActionResult } from '../../src/model/actions/outcome.ts';
-import { planCompaction } from '../../src/model/actions/single-step.ts';
 import { startCluster } from '../lab/cluster.ts';
 import { toLabConnection } from '../lab/connection.ts';
 import { startTcpProxy } from '../lab/forward.ts';

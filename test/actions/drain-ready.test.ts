@@ -1,6 +1,6 @@
 import { describe, expect, test, vi } from 'vitest';
+import { planDrainReady, planRelease, planWaitForRestart } from '../../src/actions/model/drain-ready.ts';
 import { EtcdError } from '../../src/collector/transport/etcd-error.ts';
-import { planDrainReady, planRelease, planWaitForRestart } from '../../src/model/actions/drain-ready.ts';
 import { makePeersPage } from '../model/causes/views.ts';
 import { type Cluster, fiveMembers, makeAlarmErrors } from '../model/maintenance/member-states.ts';
 import { makePage, startTimeMs, toMemberId } from '../model/samples.ts';

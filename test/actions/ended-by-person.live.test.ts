@@ -3,9 +3,9 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import type { ActionResult } from '../../src/actions/model/outcome.ts';
+import type { ActionPlan } from '../../src/actions/model/plan.ts';
 import { runPlan } from '../../src/actions/run-action.ts';
-import type { ActionResult } from '../../src/model/actions/outcome.ts';
-import type { ActionPlan } from '../../src/model/actions/plan.ts';
 import { startCluster } from '../lab/cluster.ts';
 import { toLabConnection } from '../lab/connection.ts';
 import type { LabCluster } from '../lab/lab-cluster.ts';

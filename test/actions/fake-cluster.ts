@@ -1,11 +1,11 @@
 import { onTestFinished, vi } from 'vitest';
 import type { ActionOptions } from '../../src/actions/action-context.ts';
+import { planDefragmentation } from '../../src/actions/model/defrag.ts';
+import type { ActionResult } from '../../src/actions/model/outcome.ts';
+import type { ActionPlan, NoPlan } from '../../src/actions/model/plan.ts';
 import { type ActionIo, type MakePlan, prepareAction } from '../../src/actions/run-action.ts';
 import { EtcdError } from '../../src/collector/transport/etcd-error.ts';
 import { decodeLock, encodeLock } from '../../src/collector/transport/lock-key.ts';
-import { planDefragmentation } from '../../src/model/actions/defrag.ts';
-import type { ActionResult } from '../../src/model/actions/outcome.ts';
-import type { ActionPlan, NoPlan } from '../../src/model/actions/plan.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
 import type { MaintenanceLock } from '../../src/model/sample/lock-sample.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { planDefragmentation } from '../../src/actions/model/defrag.ts';
 import { EtcdError } from '../../src/collector/transport/etcd-error.ts';
-import { planDefragmentation } from '../../src/model/actions/defrag.ts';
 import { defragAll, failWithTimeout, finish, runAction, sleep, startAction, startFakeCluster } from './fake-cluster.ts';
 
 const defragInPlace: typeof defragAll = (view) =>

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { isPlan } from '../../src/actions/model/plan.ts';
+import { planRescue } from '../../src/actions/model/rescue.ts';
 import type { MakePlan } from '../../src/actions/run-action.ts';
-import { isPlan } from '../../src/model/actions/plan.ts';
-import { planRescue } from '../../src/model/actions/rescue.ts';
 import { makeAlarmErrors } from '../model/maintenance/member-states.ts';
 import { makePage } from '../model/samples.ts';
 import { runAction, startFakeCluster } from './fake-cluster.ts';

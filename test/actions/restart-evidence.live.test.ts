@@ -4,7 +4,7 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { fetchLeaseClock } from '../../src/actions/lease-clock.ts';
 import { watchCluster } from '../../src/actions/watch-cluster.ts';
 import { createMemberClients } from '../../src/collector/transport/member-clients.ts';
-import { hasRestartedSince, markProcess } from '../../src/model/history/restart-evidence.ts';
+import { hasRestartedSince, markProcess } from '../../src/model/history/episodes/restart-evidence.ts';
 import { filterTestable } from '../lab/binaries.ts';
 import { startCluster } from '../lab/cluster.ts';
 import { toLabConnection } from '../lab/connection.ts';

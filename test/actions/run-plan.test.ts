@@ -1,11 +1,11 @@
 import { statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { planDefragmentation } from '../../src/actions/model/defrag.ts';
+import { planDisarm } from '../../src/actions/model/disarm.ts';
+import { planCompaction, planMoveLeader, planSnapshot } from '../../src/actions/model/single-step.ts';
 import type { MakePlan } from '../../src/actions/run-action.ts';
 import { EtcdError } from '../../src/collector/transport/etcd-error.ts';
-import { planDefragmentation } from '../../src/model/actions/defrag.ts';
-import { planDisarm } from '../../src/model/actions/disarm.ts';
-import { planCompaction, planMoveLeader, planSnapshot } from '../../src/model/actions/single-step.ts';
 import { guardedFs } from '../../src/system/guarded-fs/guarded-fs.ts';
 import { makeAlarmErrors } from '../model/maintenance/member-states.ts';
 import { defragAll, failWithTimeout, planFor, prepare, runAction, startFakeCluster } from './fake-cluster.ts';

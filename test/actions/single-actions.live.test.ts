@@ -1,8 +1,8 @@
 // @module-tag safety
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import type { ActionPlan } from '../../src/actions/model/plan.ts';
 import { runPlan } from '../../src/actions/run-action.ts';
-import type { ActionPlan } from '../../src/model/actions/plan.ts';
 import { startCluster } from '../lab/cluster.ts';
 import { toLabConnection } from '../lab/connection.ts';
 import { restart } from '../lab/faults.ts';

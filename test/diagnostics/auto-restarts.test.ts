@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { runToEnd } from '../../src/diagnostics/diagnostic.ts';
 import { buildLogRows } from '../../src/diagnostics/server-log/assess.ts';
 import { readLogEvidence } from '../../src/diagnostics/server-log/evidence.ts';
-import { findOngoingLoop } from '../../src/model/history/crash-loop.ts';
+import { findOngoingLoop } from '../../src/model/history/episodes/crash-loop.ts';
 import { diagnoseLogs, makeTempDirectory } from './log-files.ts';
 import {
   createPodHost,

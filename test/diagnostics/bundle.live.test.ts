@@ -6,7 +6,7 @@ import { appendFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, stat
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { bundleFiles } from '../../src/model/files/bundle-layout.ts';
+import { bundleFiles } from '../../src/inspect/model/bundle-layout.ts';
 import { retryUntilPassing, runJsonCheck } from '../cli/check/run-check.ts';
 import { resolveProgramCommand, runProgram } from '../cli/program.ts';
 import { resolveEtcdBinary } from '../lab/binaries.ts';

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { compareWithMember } from '../../src/diagnostics/recovery/compare-history.ts';
+import { compareWithMember } from '../../src/diagnostics/data-history/compare-history.ts';
 import { startFakeGrpc } from '../lab/hostile-grpc.ts';
 import { encodeMessage } from '../lab/protobuf.ts';
 import { makeMember } from '../model/samples.ts';

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
-import { readStoredHistory } from '../../src/diagnostics/recovery/read-history.ts';
+import { readStoredHistory } from '../../src/diagnostics/data-history/read-history.ts';
 import { encodeNumberField } from '../collector/etcd-files/protobuf-fields.ts';
 import { encodeBolt } from '../collector/etcd-files/write-bolt.ts';
 import { defaultBuckets, makeKeyBucket, type StoredWrite } from '../inspect/buckets.ts';

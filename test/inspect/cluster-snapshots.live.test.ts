@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { inspectPath } from '../../src/inspect/inspect.ts';
-import { assessInspection } from '../../src/model/files/assess.ts';
+import { assessInspection } from '../../src/inspect/model/assess.ts';
 import { filterTestable } from '../lab/binaries.ts';
 import { startCluster } from '../lab/cluster.ts';
 import { restart, terminate } from '../lab/faults.ts';

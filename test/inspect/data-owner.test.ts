@@ -4,8 +4,8 @@ import { dirname, join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { findOwnerMismatch } from '../../src/inspect/data-owner.ts';
 import { inspectPath } from '../../src/inspect/inspect.ts';
-import { assessInspection } from '../../src/model/files/assess.ts';
-import type { OwnerMismatch } from '../../src/model/files/inspection.ts';
+import { assessInspection } from '../../src/inspect/model/assess.ts';
+import type { OwnerMismatch } from '../../src/inspect/model/inspection.ts';
 import { makeDataDirectory } from './data-directory.ts';
 
 function createHost(files: Record<string, string> = {}) {

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { createKeyHashTable } from '../../src/inspect/database/key-hash-table.ts';
 import { readDatabase } from '../../src/inspect/database/read-database.ts';
-import { assessDatabase } from '../../src/model/files/assess-database.ts';
+import { assessDatabase } from '../../src/inspect/model/assess-database.ts';
 import { type BoltBuckets, encodeBolt } from '../collector/etcd-files/write-bolt.ts';
 import { defaultBuckets, makeKeyBucket, type StoredWrite } from './buckets.ts';
 

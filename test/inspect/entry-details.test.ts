@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { decodeRequestDetails } from '../../src/inspect/entries/request-details.ts';
 import { decodeBucketEntry } from '../../src/inspect/keys/bucket-details.ts';
-import { formatEntryDetails } from '../../src/report/files/format-details.ts';
+import { formatEntryDetails } from '../../src/inspect/report/format-details.ts';
 import { encodeMessage, type Field } from '../lab/protobuf.ts';
 
 const describeEntry = (type: number, ...fields: Field[]) =>

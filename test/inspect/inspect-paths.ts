@@ -1,6 +1,6 @@
 import { collectParts } from '../../src/cli/run/inspect/collect-parts.ts';
 import { readInputs } from '../../src/cli/run/inspect/read-inputs.ts';
-import { decideFilesVerdict } from '../../src/model/files/verdict.ts';
+import { decideFilesVerdict } from '../../src/inspect/model/verdict.ts';
 
 export async function inspect(...paths: string[]) {
   const inputs = await readInputs(paths, { walDir: undefined, trackRead: () => () => {} });

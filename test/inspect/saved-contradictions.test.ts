@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { assessSavedCluster } from '../../src/inspect/model/saved/assess.ts';
+import { roundIdLikeJq } from '../../src/inspect/model/saved/evidence.ts';
+import { formatSavedDetails, toSavedJson } from '../../src/inspect/report/saved-report.ts';
 import { buildSavedCluster } from '../../src/inspect/saved/build-sample.ts';
 import { parseSavedFiles } from '../../src/inspect/saved/parse-file.ts';
 import type { SavedRecord } from '../../src/inspect/saved/records.ts';
-import { assessSavedCluster } from '../../src/model/files/assess-saved.ts';
-import { roundIdLikeJq } from '../../src/model/files/saved-evidence.ts';
 import { createShape } from '../../src/model/sample/metric-set.ts';
 import type { StatusSample } from '../../src/model/sample/sample.ts';
-import { formatSavedDetails, toSavedJson } from '../../src/report/files/saved-report.ts';
 
 /** Each list is the output of one command. */
 function assess(...commands: readonly (readonly SavedRecord[])[]) {

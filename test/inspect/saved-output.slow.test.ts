@@ -3,9 +3,9 @@ import { inspect } from 'node:util';
 import { gunzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { formatSavedDetails } from '../../src/inspect/report/saved-report.ts';
 import { assessSavedOutput } from '../../src/inspect/saved/assess.ts';
 import { isLikelySavedOutput } from '../../src/inspect/saved/detect.ts';
-import { formatSavedDetails } from '../../src/report/files/saved-report.ts';
 
 const readFixture = (path: string) => readFileSync(new URL(`../fixtures/${path}`, import.meta.url));
 const readPage = (name: string) => gunzipSync(readFixture(`metrics/${name}.txt.gz`)).toString();

@@ -1,4 +1,4 @@
-import { lastAdvisoryReview } from '../../src/model/checks/config/advisories.ts';
+import { lastAdvisoryReview } from '../../src/model/releases/advisories.ts';
 import { toMinorVersion } from '../../src/model/sample/versions.ts';
 
 /** Every etcd release from 3.4.0 to the newest known one, in ascending order. */

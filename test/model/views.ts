@@ -4,7 +4,7 @@ import { type MetricId, metricIds, metricRegistry } from '../../src/model/metric
 import { createMonitor } from '../../src/model/monitor.ts';
 import type { MemberSample } from '../../src/model/sample/sample.ts';
 import type { Alert, EventEntry, Finding } from '../../src/model/view/finding.ts';
-import type { MemberIssue, MemberState } from '../../src/model/view/member-state.ts';
+import type { MemberIssue, MemberState } from '../../src/model/view/members/member-state.ts';
 import type { ClusterView, MemberView } from '../../src/model/view/view.ts';
 import { type MemberPlan, makeMember, makeSample, type Page, withRead } from './samples.ts';
 import { withTimeline } from './timeline-entries.ts';

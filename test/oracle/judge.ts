@@ -6,7 +6,7 @@ import type { Thresholds } from '../../src/model/metrics/thresholds.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import { type Diagnosis, getDiagnosis } from '../../src/model/summary/diagnosis.ts';
-import { isUnavailable } from '../../src/model/view/member-state.ts';
+import { isUnavailable } from '../../src/model/view/members/member-state.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
 import type { FieldDisk } from '../lab/field-disks.ts';
 import { formatUtcTime } from '../model/watch-recording.ts';

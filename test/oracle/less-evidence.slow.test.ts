@@ -8,7 +8,7 @@ import { createMonitor } from '../../src/model/monitor.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import { getDiagnosis } from '../../src/model/summary/diagnosis.ts';
 import type { Finding } from '../../src/model/view/finding.ts';
-import { getCurrentState } from '../../src/model/view/member-state.ts';
+import { getCurrentState } from '../../src/model/view/members/member-state.ts';
 import { assessService, type ServiceState } from '../../src/model/view/service.ts';
 import type { ClusterView, MemberView } from '../../src/model/view/view.ts';
 import { formatUtcTime } from '../model/watch-recording.ts';

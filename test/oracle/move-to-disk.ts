@@ -1,5 +1,5 @@
+import { getStartTime } from '../../src/model/history/episodes/process-start.ts';
 import { computeBucketIncrease } from '../../src/model/history/increase.ts';
-import { getStartTime } from '../../src/model/history/process-start.ts';
 import type { MetricSet } from '../../src/model/sample/metric-set.ts';
 import type { ClusterSample, MemberSample } from '../../src/model/sample/sample.ts';
 import { findKeyIndex, getHistogramIndex } from '../../src/model/sample/series-index.ts';

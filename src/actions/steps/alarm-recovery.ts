@@ -1,8 +1,6 @@
 import { streamEvents } from '../../diagnostics/diagnostic.ts';
 import { hashKvDiagnostic } from '../../diagnostics/hashkv.ts';
 import { writersDiagnostic } from '../../diagnostics/writers.ts';
-import type { CompareStep, DisarmStep, GrowthStep, TryWriteStep } from '../../model/actions/plan.ts';
-import { describeDataGrowth, explainRemainingAlarm, listDisarmable } from '../../model/actions/space.ts';
 import { pickLeaderOrVoter } from '../../model/causes/evidence.ts';
 import { gatewayWriter } from '../../model/sample/writes-sample.ts';
 import { formatAlarmTypes, isAlarmActive } from '../../model/view/alarms.ts';
@@ -18,6 +16,8 @@ import {
   StepStoppedError,
   toProgress,
 } from '../action-context.ts';
+import type { CompareStep, DisarmStep, GrowthStep, TryWriteStep } from '../model/plan.ts';
+import { describeDataGrowth, explainRemainingAlarm, listDisarmable } from '../model/space.ts';
 
 /** Runs `etcdoc diagnose hashkv`. A voter that cannot be compared counts as a mismatch. */
 export const runCompareStep: RunStep<CompareStep> = async function* (_, context) {

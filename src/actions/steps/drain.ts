@@ -1,5 +1,3 @@
-import type { StepOutcome } from '../../model/actions/outcome.ts';
-import type { WaitUntilSafeStep } from '../../model/actions/plan.ts';
 import { pickLeaderOrVoter } from '../../model/causes/evidence.ts';
 import { formatStep, isPresent } from '../../model/core/step.ts';
 import { timings } from '../../model/core/timings.ts';
@@ -7,12 +5,14 @@ import { getLinkDetectionSeconds } from '../../model/history/peer-traffic.ts';
 import { answerLabels, assessDrain, type DrainAssessment } from '../../model/maintenance/can-drain.ts';
 import { suggestIgnoreFlag } from '../../model/maintenance/condition-text.ts';
 import { describeUnseenLinks } from '../../model/maintenance/peer-links.ts';
-import { hasIssue } from '../../model/view/member-state.ts';
+import { hasIssue } from '../../model/view/members/member-state.ts';
 import { isVoter } from '../../model/view/quorum.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import { formatDuration } from '../../util/format.ts';
 import { findMember, getElapsedSeconds, type RunStep, type StepContext, StepStoppedError } from '../action-context.ts';
 import { fetchLeaseClock } from '../lease-clock.ts';
+import type { StepOutcome } from '../model/outcome.ts';
+import type { WaitUntilSafeStep } from '../model/plan.ts';
 import { createWaitList } from '../wait-list.ts';
 import { applyProbe, assumeProbePasses, ignoreSlowWrites, listRemainingMembers, probeWrites } from '../write-probe.ts';
 

@@ -1,15 +1,15 @@
 import { decodeLock } from '../../collector/transport/lock-key.ts';
-import type { ReleaseStep, WaitForRestartStep } from '../../model/actions/plan.ts';
-import { describeLagging } from '../../model/actions/preconditions.ts';
 import { timings } from '../../model/core/timings.ts';
-import { hasRestartedSince } from '../../model/history/restart-evidence.ts';
+import { hasRestartedSince } from '../../model/history/episodes/restart-evidence.ts';
 import { findLockProgress } from '../../model/maintenance/lock.ts';
 import { explainIneligibility, isCaughtUp } from '../../model/maintenance/voter-problems.ts';
 import type { MaintenanceLock } from '../../model/sample/lock-sample.ts';
-import { describeShortfall } from '../../model/view/node-return.ts';
+import { describeShortfall } from '../../model/view/nodes/node-return.ts';
 import type { MemberView } from '../../model/view/view.ts';
 import { formatDuration } from '../../util/format.ts';
 import { findMember, getElapsedSeconds, type RunStep, toProgress } from '../action-context.ts';
+import type { ReleaseStep, WaitForRestartStep } from '../model/plan.ts';
+import { describeLagging } from '../model/preconditions.ts';
 
 /** Waits until a member has provably restarted and caught up, and the rest of its node is back. */
 export const runBackStep: RunStep<WaitForRestartStep> = async function* (step, context) {

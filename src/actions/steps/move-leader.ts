@@ -1,8 +1,8 @@
-import type { MoveLeaderStep } from '../../model/actions/plan.ts';
 import { pickSuccessor } from '../../model/maintenance/successor.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { getElapsedSeconds, type RunStep, StepStoppedError, toProgress } from '../action-context.ts';
+import type { MoveLeaderStep } from '../model/plan.ts';
 
 const transferTimeoutMs = 15_000;
 /** After a failed call, the transfer can still complete within the time of an election. */

@@ -1,11 +1,7 @@
 import { isDenied, withRootHint } from '../../collector/transport/grpc/rpc-errors.ts';
 import { toDataLocation } from '../../collector/wal/local-connection.ts';
-import { adviseDefragCleanup } from '../../model/actions/defrag.ts';
-import type { ActionEvent } from '../../model/actions/outcome.ts';
-import type { CompactStep, DefragmentStep, NamedMember } from '../../model/actions/plan.ts';
-import { explainStillFull } from '../../model/actions/space.ts';
 import { countEntriesBehind, explainIneligibility, isCaughtUp } from '../../model/maintenance/voter-problems.ts';
-import { listOutOfReach } from '../../model/view/members.ts';
+import { listOutOfReach } from '../../model/view/members/members.ts';
 import { isVoter } from '../../model/view/quorum.ts';
 import { waitAtMost } from '../../system/deadline.ts';
 import { errorMessage } from '../../text/errors.ts';
@@ -21,6 +17,10 @@ import {
   toProgress,
 } from '../action-context.ts';
 import { checkFreeSpace } from '../disk-space.ts';
+import { adviseDefragCleanup } from '../model/defrag.ts';
+import type { ActionEvent } from '../model/outcome.ts';
+import type { CompactStep, DefragmentStep, NamedMember } from '../model/plan.ts';
+import { explainStillFull } from '../model/space.ts';
 
 /**
  * Calls every voter. The first call compacts the cluster, but each member responds only once it has freed the old

@@ -1,8 +1,8 @@
 import { toDataLocation } from '../../collector/wal/local-connection.ts';
-import type { SnapshotStep } from '../../model/actions/plan.ts';
 import { waitAtMost } from '../../system/deadline.ts';
 import { formatBytes, formatRatio, formatSeconds } from '../../util/format.ts';
 import { type RunStep, type StepContext, toProgress } from '../action-context.ts';
+import type { SnapshotStep } from '../model/plan.ts';
 import { type SavedSnapshot, type SaveOptions, saveSnapshot, sendSnapshot } from '../snapshot-transfer.ts';
 
 export const runSnapshotStep: RunStep<SnapshotStep> = async function* (step, context) {

@@ -1,4 +1,4 @@
-import { getStartTime } from '../../model/history/process-start.ts';
+import { getStartTime } from '../../model/history/episodes/process-start.ts';
 import { hasResponded, hasSlowResponse, isScrapeSkipped, isUnstarted } from '../../model/sample/access.ts';
 import type { HostSample, HostStats, StartFiles } from '../../model/sample/host-sample.ts';
 import type { NextStartSample } from '../../model/sample/next-start.ts';

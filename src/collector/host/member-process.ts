@@ -1,4 +1,4 @@
-import { getStartTime } from '../../model/history/process-start.ts';
+import { getStartTime } from '../../model/history/episodes/process-start.ts';
 import type { MemberSample, MetricsSample } from '../../model/sample/sample.ts';
 import { readFlags } from '../discovery/command-line.ts';
 import type { HostFiles } from '../discovery/host-files.ts';

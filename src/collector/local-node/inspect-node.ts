@@ -1,7 +1,7 @@
 import { type DistributionId, getDistributionProfile, getRancherRoot } from '../../model/commands/distributions.ts';
 import { toKubeletLogFile } from '../../model/commands/exit-advice.ts';
 import { isPresent } from '../../model/core/step.ts';
-import { getStartTime } from '../../model/history/process-start.ts';
+import { getStartTime } from '../../model/history/episodes/process-start.ts';
 import { hasResponded, isStatusDenied, isUnstarted, seesLeader } from '../../model/sample/access.ts';
 import type { StartFault, StartInspection } from '../../model/sample/local-node.ts';
 import type { ClusterSample, LocalNode, MemberSample } from '../../model/sample/sample.ts';

@@ -1,11 +1,11 @@
 import { isIP } from 'node:net';
-import { findRejectedValues, type RejectedValue } from '../../model/checks/config/rejected-values.ts';
+import { findRejectedValues, type RejectedValue } from '../../model/releases/rejected-values.ts';
 import {
   findInvalidValues,
   findUnknownFlags,
   findWrongTexts,
   findWrongTypes,
-} from '../../model/checks/config/setting-faults.ts';
+} from '../../model/releases/setting-faults.ts';
 import { isLoopback } from '../../util/address.ts';
 import { readK0sConfig } from '../discovery/distributions/embedded.ts';
 import {

@@ -1,13 +1,13 @@
 import { basename } from 'node:path';
-import { findRejectedValues, type RejectedValue } from '../../model/checks/config/rejected-values.ts';
+import { getDistributionProfile } from '../../model/commands/distributions.ts';
+import { isPresent } from '../../model/core/step.ts';
+import { findRejectedValues, type RejectedValue } from '../../model/releases/rejected-values.ts';
 import {
   findInvalidValues,
   findUnknownFlags,
   findWrongTexts,
   findWrongTypes,
-} from '../../model/checks/config/setting-faults.ts';
-import { getDistributionProfile } from '../../model/commands/distributions.ts';
-import { isPresent } from '../../model/core/step.ts';
+} from '../../model/releases/setting-faults.ts';
 import type { StartFault } from '../../model/sample/local-node.ts';
 import { toVariableName } from '../../model/sample/next-start.ts';
 import { joinNames } from '../../util/format.ts';

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto';
 import * as z from 'zod';
-import { isGapBetween } from '../../model/history/elapsed-time.ts';
+import { isGapBetween } from '../../model/history/store/elapsed-time.ts';
 import type { MetricSet, PageShape } from '../../model/sample/metric-set.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
 import { redactUrls } from '../../text/clean.ts';

@@ -1,6 +1,6 @@
 import { getApiEndpoint } from '../../model/commands/endpoint.ts';
 import { isOutOfReach } from '../../model/sample/access.ts';
-import { explainOutOfReach } from '../../model/view/members.ts';
+import { explainOutOfReach } from '../../model/view/members/members.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { getOrCreate } from '../../util/collections.ts';
 import type { Connection } from './connection.ts';

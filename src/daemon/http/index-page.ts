@@ -4,7 +4,7 @@ import { withSeverityMarker } from '../../model/core/severity.ts';
 import { metricRegistry } from '../../model/metrics/registry.ts';
 import { getDiagnosis } from '../../model/summary/diagnosis.ts';
 import type { StateColor } from '../../model/summary/state-definition.ts';
-import { formatHealth, isRebooting } from '../../model/view/reboots.ts';
+import { formatHealth, isRebooting } from '../../model/view/nodes/reboots.ts';
 import { shortenViewNames } from '../../model/view/short-names.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import { baseStylesheet, renderBadge, renderDocument, renderHtmlTable } from '../../report/html/document.ts';

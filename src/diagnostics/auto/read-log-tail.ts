@@ -4,7 +4,7 @@ import { readNextStart } from '../../collector/discovery/next-start.ts';
 import { findUnusualStart } from '../../collector/discovery/unusual-start.ts';
 import { listSegments, resolveWalDirectory } from '../../collector/wal/wal-files.ts';
 import { genericProfile, getDistributionProfile } from '../../model/commands/distributions.ts';
-import { findLoggedLoop } from '../../model/history/crash-loop.ts';
+import { findLoggedLoop } from '../../model/history/episodes/crash-loop.ts';
 import type { ClientComplaint, LoggedExit, UnfinishedStart } from '../../model/sample/log-sample.ts';
 import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';

@@ -1,6 +1,6 @@
 import type { Connection } from '../../collector/transport/connection.ts';
 import { toDataLocation } from '../../collector/wal/local-connection.ts';
-import { isHistoryConflict } from '../../model/files/data-history.ts';
+import { isHistoryConflict } from '../../inspect/model/data-history.ts';
 import { isLearner, isOnThisHost, seesLeader } from '../../model/sample/access.ts';
 import type { OtherHistory } from '../../model/sample/auto-diagnostics.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
@@ -31,7 +31,7 @@ export function watchHistory(findServers: FindServers, connection: Connection): 
       attemptsLeft = 0;
       return undefined;
     }
-    const { compareWithMember, readDataDirHistory } = await import('../recovery/compare-history.ts');
+    const { compareWithMember, readDataDirHistory } = await import('../data-history/compare-history.ts');
     const stored = await readDataDirHistory(location);
     if (stored === undefined) return undefined;
     if (stored.revision === otherHistory?.revision) return otherHistory;

@@ -34,7 +34,7 @@ export function watchLocalData(findServers: FindServers): Watcher {
     }
     const { dataDir, visibility } = server.location;
     if (dataDir === undefined || !canSeeProcesses(visibility)) return undefined;
-    const { readStoredMembers } = await import('../recovery/read-history.ts');
+    const { readStoredMembers } = await import('../data-history/read-history.ts');
     const members = await readStoredMembers(`${dataDir}/member/snap/db`);
     return members?.length === 1 && members[0]?.id === server.memberId ? { isOnlyMember: true } : undefined;
   }

@@ -1,6 +1,6 @@
 import { getDistributionProfile } from '../../model/commands/distributions.ts';
-import { findOngoingLoop, maxLoopRunSeconds } from '../../model/history/crash-loop.ts';
-import { getStartTime, hasRestartedBetween } from '../../model/history/process-start.ts';
+import { findOngoingLoop, maxLoopRunSeconds } from '../../model/history/episodes/crash-loop.ts';
+import { getStartTime, hasRestartedBetween } from '../../model/history/episodes/process-start.ts';
 import type { LoggedExit, UnfinishedStart } from '../../model/sample/log-sample.ts';
 import type { MetricSet } from '../../model/sample/metric-set.ts';
 import type { ClusterSample, SampleError } from '../../model/sample/sample.ts';

@@ -1,3 +1,4 @@
+import { summarizeNames } from '../../inspect/model/archive.ts';
 import { describeBackupAge, findBackupAgeBreach } from '../../model/checks/storage/backup-age.ts';
 import {
   describeRecordedCopy,
@@ -6,7 +7,6 @@ import {
   listRecordProblems,
 } from '../../model/checks/storage/snapshot-records.ts';
 import { type Level, levelRank } from '../../model/core/severity.ts';
-import { summarizeNames } from '../../model/files/archive.ts';
 import type { CheckThresholds } from '../../model/metrics/thresholds.ts';
 import type { SnapshotRecords } from '../../model/sample/backup-sample.ts';
 import type { ClusterView } from '../../model/view/view.ts';

@@ -1,10 +1,10 @@
 import { canSeePath, explainInvisible } from '../../collector/discovery/visibility.ts';
 import { findWalOwner } from '../../collector/wal/wal-files.ts';
+import { summarizeNames } from '../../inspect/model/archive.ts';
 import { describeRecordedCopy } from '../../model/checks/storage/snapshot-records.ts';
 import { createCommands } from '../../model/commands/commands.ts';
 import { getBackupLocations } from '../../model/commands/distributions.ts';
 import { addManualSteps, prefixStep, type Step } from '../../model/core/step.ts';
-import { summarizeNames } from '../../model/files/archive.ts';
 import type { SnapshotRecords } from '../../model/sample/backup-sample.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { isMonitoring, runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';

@@ -1,11 +1,11 @@
 import { readMetas } from '../../collector/etcd-files/bolt/meta.ts';
+import { listArchiveNotes, listUnverifiedData, summarizeNames } from '../../inspect/model/archive.ts';
+import { assessInspection } from '../../inspect/model/assess.ts';
+import type { Checksum, DatabaseSummary } from '../../inspect/model/database.ts';
 import { readSnapshot, type SnapshotResult } from '../../inspect/snapshot/read-snapshot.ts';
 import { formatSnapshotFailure } from '../../inspect/snapshot/snapshot-failure.ts';
 import { readFirstPages } from '../../inspect/walk.ts';
 import { type CommandStep, prefixStep } from '../../model/core/step.ts';
-import { listArchiveNotes, listUnverifiedData, summarizeNames } from '../../model/files/archive.ts';
-import { assessInspection } from '../../model/files/assess.ts';
-import type { Checksum, DatabaseSummary } from '../../model/files/database.ts';
 import { getErrnoCode } from '../../system/errno.ts';
 import { describeFileError } from '../../system/input/input-error.ts';
 import { formatBytes } from '../../util/format.ts';

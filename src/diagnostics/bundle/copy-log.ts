@@ -1,7 +1,7 @@
 import { journalAccessHint } from '../../collector/host/read-journal.ts';
+import { bundleFiles } from '../../inspect/model/bundle-layout.ts';
 import { getDistributionProfile } from '../../model/commands/distributions.ts';
 import { formatStep } from '../../model/core/step.ts';
-import { bundleFiles } from '../../model/files/bundle-layout.ts';
 import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { formatBytes } from '../../util/format.ts';
 import { concludeUnknown, type Diagnostic, type EtcdLocation, type HostContext, type Progress } from '../diagnostic.ts';

@@ -1,7 +1,7 @@
+import { decisiveMessage, reportsFailure } from '../../inspect/model/about-etcd.ts';
 import { describeProbe, formatExitAdvice } from '../../model/commands/exit-advice.ts';
 import type { Level, Severity } from '../../model/core/severity.ts';
-import { decisiveMessage, reportsFailure } from '../../model/files/about-etcd.ts';
-import { findLoggedLoop } from '../../model/history/crash-loop.ts';
+import { findLoggedLoop } from '../../model/history/episodes/crash-loop.ts';
 import { formatDuration, formatSeconds, joinLabels } from '../../util/format.ts';
 import { joinFirstFew } from '../../util/strings.ts';
 import { formatDayTime } from '../../util/time.ts';

@@ -1,4 +1,4 @@
-import type { ClusterClaim } from '../../model/files/contradictions.ts';
+import type { ClusterClaim } from '../../inspect/model/contradictions.ts';
 import { formatIsoTime } from '../../util/time.ts';
 import type { LogEvidence, WriterEvidence } from './evidence.ts';
 import { mergeRaftStates, type RaftState } from './raft-state.ts';

@@ -1,5 +1,5 @@
+import { decisiveMessage, etcdMessage } from '../../inspect/model/about-etcd.ts';
 import { etcdErrors } from '../../model/core/etcd-errors.ts';
-import { decisiveMessage, etcdMessage } from '../../model/files/about-etcd.ts';
 import { getOrCreate } from '../../util/collections.ts';
 import { startupMs } from './lifecycle.ts';
 import { addLineStats, type KindResolver, type LineStats, toLineStats } from './line-stats.ts';

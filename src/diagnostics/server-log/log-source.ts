@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
+import { bundleReports } from '../../inspect/model/bundle-layout.ts';
 import { prefixStep, type Step } from '../../model/core/step.ts';
-import { bundleReports } from '../../model/files/bundle-layout.ts';
 import { getErrnoCode } from '../../system/errno.ts';
 import { createInputCollection } from '../../system/garbage-collection.ts';
 import { isMonitoring } from '../../system/guarded-fs/deferred-fs.ts';

@@ -1,4 +1,4 @@
-import { crashLoopExits, maxBackoffSeconds, maxLoopRunSeconds } from '../../model/history/crash-loop.ts';
+import { crashLoopExits, maxBackoffSeconds, maxLoopRunSeconds } from '../../model/history/episodes/crash-loop.ts';
 import type { LoggedRuns, ProbeEvidence } from '../../model/sample/log-sample.ts';
 import {
   describeServerExit,

@@ -1,4 +1,4 @@
-import { maxBackoffSeconds } from '../../model/history/crash-loop.ts';
+import { maxBackoffSeconds } from '../../model/history/episodes/crash-loop.ts';
 import type { LoggedRun, LoggedRuns, ProbeEvidence } from '../../model/sample/log-sample.ts';
 import { exitKinds, maxShutdownMs, type ServerExit } from './exits.ts';
 import type { LogLine } from './parse/log-entry.ts';

@@ -1,9 +1,9 @@
 import { readRevision, readStoredKey } from '../../collector/etcd-files/database-entries.ts';
 import { parseKeyScope } from '../../collector/etcd-files/keys.ts';
 import { decodeUtf8 } from '../../collector/etcd-files/protobuf-fields.ts';
-import type { DatabaseSummary } from '../../model/files/database.ts';
 import { otherNamespaces } from '../../model/sample/writes-sample.ts';
 import { shorten } from '../../text/shorten.ts';
+import type { DatabaseSummary } from '../model/database.ts';
 import { createKeyHashTable } from './key-hash-table.ts';
 
 /** The length of the lists of most revised and largest keys. */

@@ -8,11 +8,11 @@ import {
   readMetaEntry,
 } from '../../collector/etcd-files/database-entries.ts';
 import { createTrailingChecksum, getDatabaseBytes } from '../../collector/etcd-files/snapshot-checksum.ts';
-import type { Checksum, DatabaseSummary } from '../../model/files/database.ts';
 import { openRegularFile } from '../../system/guarded-fs/direct-calls.ts';
 import { runInSlices } from '../../system/slices.ts';
 import { findFileLock } from '../file-lock.ts';
 import { readStoredMember } from '../member-fields.ts';
+import type { Checksum, DatabaseSummary } from '../model/database.ts';
 import type { OnProgress } from '../progress.ts';
 import { createKeyStats } from './key-stats.ts';
 

@@ -11,8 +11,8 @@ import {
 import type { IsServerName } from '../../collector/etcd-files/server-names.ts';
 import type { RaftEntry } from '../../collector/etcd-files/wal-file.ts';
 import { bool, decodeMessage, uint64 } from '../../collector/transport/grpc/responses.ts';
-import type { DetailedEntry, DetailedWrite } from '../../model/files/wal.ts';
 import { shorten } from '../../text/shorten.ts';
+import type { DetailedEntry, DetailedWrite } from '../model/wal.ts';
 import { describeWrite } from '../wal/describe-entry.ts';
 import { decodeRequestDetails, formatLeaseId } from './request-details.ts';
 

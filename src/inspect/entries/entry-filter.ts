@@ -1,5 +1,5 @@
 import { hasBytePrefix, unescapeKey } from '../../collector/etcd-files/keys.ts';
-import { type DetailedEntry, type DetailedWrite, getEntrySender } from '../../model/files/wal.ts';
+import { type DetailedEntry, type DetailedWrite, getEntrySender } from '../model/wal.ts';
 
 /** An entry must match every field that is set. Both ranges are inclusive. */
 export type EntryFilter = {

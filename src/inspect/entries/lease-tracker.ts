@@ -1,6 +1,6 @@
 import { parseKeyScope, unescapeKey } from '../../collector/etcd-files/keys.ts';
-import { type DetailedEntry, type DetailedWrite, getEntrySender, type WalCoverage } from '../../model/files/wal.ts';
 import { getOrCreate } from '../../util/collections.ts';
+import { type DetailedEntry, type DetailedWrite, getEntrySender, type WalCoverage } from '../model/wal.ts';
 import { describeWrite } from '../wal/describe-entry.ts';
 import { createRangeMatcher, type EntryFilter, isKeySelected } from './entry-filter.ts';
 

@@ -8,9 +8,9 @@ import {
 } from '../../collector/etcd-files/protobuf-fields.ts';
 import type { RaftEntry } from '../../collector/etcd-files/wal-file.ts';
 import { decodeMessage, int64, uint64 } from '../../collector/transport/grpc/responses.ts';
-import type { EntryDetails } from '../../model/files/entry-details.ts';
 import { getNested, tryParseJson } from '../../util/json.ts';
 import { formatOptionalId, pickMemberFields, pickVersion } from '../member-fields.ts';
+import type { EntryDetails } from '../model/entry-details.ts';
 
 /** Decodes an entry that writes no key. Returns undefined if it has no details or is malformed. */
 export function decodeRequestDetails({ type, term, data }: RaftEntry): EntryDetails | undefined {

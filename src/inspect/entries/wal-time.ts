@@ -2,8 +2,8 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { WalRecord } from '../../collector/etcd-files/record-parser.ts';
 import { readRaftEntry, readSnapshotIndex } from '../../collector/etcd-files/wal-file.ts';
-import type { DetailedEntry, WalCoverage } from '../../model/files/wal.ts';
 import { runInSlices } from '../../system/slices.ts';
+import type { DetailedEntry, WalCoverage } from '../model/wal.ts';
 import { readWalFiles } from '../wal/read-wal.ts';
 import { createEntryDecoder } from './decode-entry.ts';
 

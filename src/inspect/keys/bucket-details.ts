@@ -1,9 +1,9 @@
 import { formatAlarmType, readMetaEntry, readRevision } from '../../collector/etcd-files/database-entries.ts';
 import { readNumberField } from '../../collector/etcd-files/protobuf-fields.ts';
 import { decodeMessage, uint32, uint64 } from '../../collector/transport/grpc/responses.ts';
-import type { EntryDetails } from '../../model/files/entry-details.ts';
 import { tryOr } from '../../system/try-or.ts';
 import { formatOptionalId, pickMemberFields, pickVersion } from '../member-fields.ts';
+import type { EntryDetails } from '../model/entry-details.ts';
 
 export const isDecodedBucket = (bucket: string): boolean => Object.hasOwn(bucketDecoders, bucket);
 

@@ -1,6 +1,6 @@
 import { escapeKey } from '../../collector/etcd-files/keys.ts';
 import type { KeyOrder } from '../../model/core/option-values.ts';
-import type { ListedKey } from '../../model/files/key-list.ts';
+import type { ListedKey } from '../model/key-list.ts';
 
 export type KeyListQuery = {
   /** Sorted and non-overlapping. */

@@ -1,4 +1,4 @@
-import { assessSavedCluster, type SavedAssessment } from '../../model/files/assess-saved.ts';
+import { assessSavedCluster, type SavedAssessment } from '../model/saved/assess.ts';
 import { buildSavedCluster } from './build-sample.ts';
 import type { SavedText } from './detect.ts';
 import { parseSavedFiles } from './parse-file.ts';

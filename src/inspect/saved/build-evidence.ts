@@ -1,8 +1,8 @@
-import type { SavedEvidence, SavedMemberList, SavedState } from '../../model/files/saved-evidence.ts';
-import { getStartTime } from '../../model/history/process-start.ts';
+import { getStartTime } from '../../model/history/episodes/process-start.ts';
 import { listSeries } from '../../model/sample/metric-set.ts';
 import { sumSeries } from '../../model/sample/series-index.ts';
 import { listDistinct, listGroups } from '../../util/collections.ts';
+import type { SavedEvidence, SavedMemberList, SavedState } from '../model/saved/evidence.ts';
 import { getServerKey, type IdResolver, isLocalAddress, type RecordGroup, toSavedAddress } from './group-records.ts';
 import { type AnyStatusRecord, getNamedLeader, isStatusRecord } from './partial-status.ts';
 import { type LocatedRecord, type RecordOfKind, selectRecords } from './records.ts';

@@ -1,11 +1,11 @@
 import { etcdErrors } from '../../model/core/etcd-errors.ts';
-import { getReportedId, type SavedMember } from '../../model/files/saved-cluster.ts';
-import { extractExcerpts } from '../../model/files/saved-histograms.ts';
-import { getStartTime } from '../../model/history/process-start.ts';
+import { getStartTime } from '../../model/history/episodes/process-start.ts';
 import { hasNoData, isUnstarted } from '../../model/sample/access.ts';
 import { createShape, type MetricSet } from '../../model/sample/metric-set.ts';
 import type { MemberSample, StatusSample } from '../../model/sample/sample.ts';
 import { sumSeries } from '../../model/sample/series-index.ts';
+import { getReportedId, type SavedMember } from '../model/saved/cluster.ts';
+import { extractExcerpts } from '../model/saved/histograms.ts';
 import { findClientCause } from './client-failures.ts';
 import type { IdResolver, RecordGroup } from './group-records.ts';
 import { isStatusRecord, toStatusMetrics, toWholeStatus, type WholeStatusRow } from './partial-status.ts';

@@ -1,10 +1,10 @@
 import { etcdErrors } from '../../model/core/etcd-errors.ts';
-import type { SavedCluster, SavedMember } from '../../model/files/saved-cluster.ts';
-import { compareSavedRows } from '../../model/files/saved-comparison.ts';
-import { findDuplicateIds } from '../../model/files/saved-identity.ts';
 import { getUniqueLabel, hasNoData } from '../../model/sample/access.ts';
 import { parseAlarms, type RaisedAlarm, readMetricAlarms } from '../../model/sample/alarms.ts';
 import { maxPolledMembers } from '../../model/sample/sample.ts';
+import type { SavedCluster, SavedMember } from '../model/saved/cluster.ts';
+import { compareSavedRows } from '../model/saved/comparison.ts';
+import { findDuplicateIds } from '../model/saved/identity.ts';
 import { buildSavedEvidence } from './build-evidence.ts';
 import { activeAlarmsPattern, buildSavedMember, listWholeStatuses, toSavedMetrics } from './build-member.ts';
 import { explainTimeouts, listClientFailures } from './client-failures.ts';

@@ -1,5 +1,5 @@
 import { etcdErrors, joinRegexes } from '../../model/core/etcd-errors.ts';
-import type { ClientFailure } from '../../model/files/saved-cluster.ts';
+import type { ClientFailure } from '../model/saved/cluster.ts';
 import { isLocalAddress, toSavedAddress } from './group-records.ts';
 import { isStatusRecord } from './partial-status.ts';
 import type { LocatedRecord, RecordOfKind } from './records.ts';

@@ -1,7 +1,7 @@
-import { roundIdLikeJq } from '../../model/files/saved-evidence.ts';
 import { isLoopbackUrl } from '../../model/sample/client-urls.ts';
 import { stripUrlScheme } from '../../util/address.ts';
 import { getOrCreate, incrementCount } from '../../util/collections.ts';
+import { roundIdLikeJq } from '../model/saved/evidence.ts';
 import { type AnyStatusRecord, isStatusRecord } from './partial-status.ts';
 import { type LocatedRecord, type RecordOfKind, selectRecords } from './records.ts';
 

@@ -1,6 +1,6 @@
 import { etcdErrors } from '../../model/core/etcd-errors.ts';
-import { isAboutEtcd } from '../../model/files/about-etcd.ts';
 import { noMemberId } from '../../model/sample/alarms.ts';
+import { isAboutEtcd } from '../model/about-etcd.ts';
 import { listSavedAlarms } from './build-sample.ts';
 import {
   getFolderKey,

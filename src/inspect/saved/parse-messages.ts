@@ -1,6 +1,6 @@
 import { alarmMessages, etcdErrors } from '../../model/core/etcd-errors.ts';
-import { isAboutEtcd } from '../../model/files/about-etcd.ts';
 import { parseAlarms } from '../../model/sample/alarms.ts';
+import { isAboutEtcd } from '../model/about-etcd.ts';
 import { endpointSource } from './line-kinds.ts';
 import { type SavedRecord, toHealthRecord } from './records.ts';
 

@@ -1,9 +1,9 @@
 import { readBoltFile } from '../../collector/etcd-files/bolt/bolt-file.ts';
-import type { ArchiveInfo } from '../../model/files/archive.ts';
-import type { DatabaseOutline, DatabaseSummary } from '../../model/files/database.ts';
 import { openRegularFile } from '../../system/guarded-fs/direct-calls.ts';
 import { standardInput } from '../../system/input/open-file.ts';
 import { readDatabase, scanDatabase } from '../database/read-database.ts';
+import type { ArchiveInfo } from '../model/archive.ts';
+import type { DatabaseOutline, DatabaseSummary } from '../model/database.ts';
 import { detectForeignBolt, type SnapshotFailure } from './snapshot-failure.ts';
 import { type UnpackOptions, unpackSnapshot } from './unpack-snapshot.ts';
 

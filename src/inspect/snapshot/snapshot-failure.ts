@@ -1,11 +1,11 @@
 import type { BoltFile } from '../../collector/etcd-files/bolt/bolt-file.ts';
 import { hasBoltPages } from '../../collector/etcd-files/bolt/meta.ts';
 import { formatStep, type Step } from '../../model/core/step.ts';
-import { summarizeNames } from '../../model/files/archive.ts';
-import { damagedSnapshotSteps } from '../../model/files/remedies.ts';
 import { decodeText, isText } from '../../system/input/text.ts';
 import { runInSlices } from '../../system/slices.ts';
 import { quoteShellArg } from '../../util/strings.ts';
+import { summarizeNames } from '../model/archive.ts';
+import { damagedSnapshotSteps } from '../model/remedies.ts';
 
 /**
  * The reason that a file yields no database. A `damaged` file is a corrupt database, an `unopenable` file could

@@ -4,14 +4,14 @@ import { type BoltFile, readBoltFile } from '../../collector/etcd-files/bolt/bol
 import { type BoltMeta, hasBoltPages, readMetas } from '../../collector/etcd-files/bolt/meta.ts';
 import { createTrailingChecksum, getDatabaseBytes, hasChecksum } from '../../collector/etcd-files/snapshot-checksum.ts';
 import { isWalFile } from '../../collector/etcd-files/wal-file.ts';
-import { type ArchiveInfo, summarizeNames } from '../../model/files/archive.ts';
-import type { DatabaseOutline } from '../../model/files/database.ts';
 import { InputError } from '../../system/input/input-error.ts';
 import { type InputFile, openInputFiles } from '../../system/input/input-files.ts';
 import { standardInput } from '../../system/input/open-file.ts';
 import { shorten } from '../../text/shorten.ts';
 import { clamp } from '../../util/math.ts';
 import { quoteShellArg } from '../../util/strings.ts';
+import { type ArchiveInfo, summarizeNames } from '../model/archive.ts';
+import type { DatabaseOutline } from '../model/database.ts';
 import type { OnProgress } from '../progress.ts';
 import {
   classifyUnknownFile,

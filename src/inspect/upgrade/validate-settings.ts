@@ -1,7 +1,7 @@
 import type { EtcdSettings } from '../../collector/discovery/evaluate-settings.ts';
 import { type Launch, listSettingUses, type NextStart } from '../../collector/discovery/next-start.ts';
-import { type EffectiveSettings, findRejectedValues } from '../../model/checks/config/rejected-values.ts';
 import type { UpgradeEvidence } from '../../model/maintenance/upgrade/context.ts';
+import { type EffectiveSettings, findRejectedValues } from '../../model/releases/rejected-values.ts';
 
 /**
  * Validates a member's settings as the target release would. The running process counts as well as the files, because

@@ -4,8 +4,8 @@ import { decodeUtf8 } from '../../collector/etcd-files/protobuf-fields.ts';
 import { classifyEntry, readRequest } from '../../collector/etcd-files/raft-requests.ts';
 import type { RaftEntry } from '../../collector/etcd-files/wal-file.ts';
 import type { KeyWrite } from '../../collector/transport/key-write.ts';
-import type { DescribedEntry, DescribedWrite } from '../../model/files/wal.ts';
 import { shorten } from '../../text/shorten.ts';
+import type { DescribedEntry, DescribedWrite } from '../model/wal.ts';
 
 const writingKinds: ReadonlySet<string> = new Set(['put', 'delete', 'transaction']);
 

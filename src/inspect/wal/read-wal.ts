@@ -11,11 +11,11 @@ import {
   type WalFile,
   type WalOwner,
 } from '../../collector/etcd-files/wal-file.ts';
-import type { BrokenRecord, DescribedEntry, WalSpan, WalSummary, WalUsage } from '../../model/files/wal.ts';
 import { toDisposable } from '../../system/disposable.ts';
 import { runInSlices } from '../../system/slices.ts';
 import { dropLightestEntries, getOrCreate } from '../../util/collections.ts';
 import { findFileLock } from '../file-lock.ts';
+import type { BrokenRecord, DescribedEntry, WalSpan, WalSummary, WalUsage } from '../model/wal.ts';
 import type { OnProgress } from '../progress.ts';
 import { describeWalEntry } from './describe-entry.ts';
 import { findWalCluster, type WalCluster } from './wal-cluster.ts';

@@ -2,15 +2,15 @@ import { join } from 'node:path';
 import { readBytesField, readStringField } from '../../collector/etcd-files/protobuf-fields.ts';
 import type { WalRecord } from '../../collector/etcd-files/record-parser.ts';
 import { readRaftEntry } from '../../collector/etcd-files/wal-file.ts';
-import type { StoredMember } from '../../model/files/database.ts';
-import type { EntryDetails } from '../../model/files/entry-details.ts';
-import { type DataDirSummary, getIfReadable } from '../../model/files/inspection.ts';
 import { readRegularFile } from '../../system/regular-file.ts';
 import { runInSlices } from '../../system/slices.ts';
 import { shorten } from '../../text/shorten.ts';
 import { getNested, isRecord, tryParseJson } from '../../util/json.ts';
 import { decodeRequestDetails } from '../entries/request-details.ts';
 import { pickMemberFields } from '../member-fields.ts';
+import type { StoredMember } from '../model/database.ts';
+import type { EntryDetails } from '../model/entry-details.ts';
+import { type DataDirSummary, getIfReadable } from '../model/inspection.ts';
 import { readWalFiles } from './read-wal.ts';
 
 /**

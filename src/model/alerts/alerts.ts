@@ -2,7 +2,7 @@ import { formatDuration } from '../../util/format.ts';
 import type { Check } from '../checks/check.ts';
 import { findCheck } from '../checks/custom-thresholds.ts';
 import { compareSeverity, maxSeverity } from '../core/severity.ts';
-import { shiftTimes } from '../history/elapsed-time.ts';
+import { shiftTimes } from '../history/store/elapsed-time.ts';
 import { hasNoData, hasResponded } from '../sample/access.ts';
 import type { Facts } from '../view/facts.ts';
 import type { Alert, Finding } from '../view/finding.ts';

@@ -11,9 +11,9 @@ import type { Thresholds } from '../metrics/thresholds.ts';
 import { type Disturbance, findDisturbance, isRejectingAsLearner } from '../view/after-effects.ts';
 import { type Cause, type CauseId, listUnexplained } from '../view/cause.ts';
 import type { Finding } from '../view/finding.ts';
-import { getCurrentState } from '../view/member-state.ts';
-import { compareNames } from '../view/members.ts';
-import { findPlannedReboot, isRebooting, measureRebootSeconds } from '../view/reboots.ts';
+import { getCurrentState } from '../view/members/member-state.ts';
+import { compareNames } from '../view/members/members.ts';
+import { findPlannedReboot, isRebooting, measureRebootSeconds } from '../view/nodes/reboots.ts';
 import { assessService } from '../view/service.ts';
 import type { ClusterView } from '../view/view.ts';
 import {

@@ -3,13 +3,13 @@ import type { CheckId } from '../core/check-id.ts';
 import { isBreached } from '../core/severity.ts';
 import { onHost, type Step } from '../core/step.ts';
 import { timings } from '../core/timings.ts';
-import { getSecondsSinceRestart } from '../history/episodes.ts';
+import { getSecondsSinceRestart } from '../history/episodes/episodes.ts';
 import { countActiveLinks } from '../history/link-evidence.ts';
 import { type MetricId, metricRegistry } from '../metrics/registry.ts';
 import { isWitnessed } from '../sample/access.ts';
 import type { Facts } from '../view/facts.ts';
 import type { Finding } from '../view/finding.ts';
-import { findLeader, isCallable } from '../view/members.ts';
+import { findLeader, isCallable } from '../view/members/members.ts';
 import type { MemberView } from '../view/view.ts';
 import type { CauseContext } from './cause-definition.ts';
 

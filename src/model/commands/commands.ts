@@ -9,7 +9,7 @@ import {
   type Step,
   type SuggestedAction,
 } from '../core/step.ts';
-import { findLeader, listOutOfReach, listVotersLeaderLast } from '../view/members.ts';
+import { findLeader, listOutOfReach, listVotersLeaderLast } from '../view/members/members.ts';
 import type { MemberView } from '../view/view.ts';
 import { type ApiServerCommands, buildApiServerCommands } from './api-server.ts';
 import { buildHostStep, buildLogStep } from './distribution-profile.ts';

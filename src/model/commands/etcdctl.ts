@@ -1,6 +1,6 @@
 import { quoteShellArg } from '../../util/strings.ts';
 import type { Step } from '../core/step.ts';
-import { isCallable, listVotersLeaderLast } from '../view/members.ts';
+import { isCallable, listVotersLeaderLast } from '../view/members/members.ts';
 import type { MemberView } from '../view/view.ts';
 import { getApiEndpoint } from './endpoint.ts';
 import { listProxiedHosts, type ShellProxy } from './proxy.ts';

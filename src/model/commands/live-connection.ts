@@ -1,5 +1,5 @@
 import { quoteShellArg } from '../../util/strings.ts';
-import { listVotersLeaderLast } from '../view/members.ts';
+import { listVotersLeaderLast } from '../view/members/members.ts';
 import type { MemberView } from '../view/view.ts';
 import { getApiEndpoint } from './endpoint.ts';
 import { appendEtcdocFlags, type ConnectionSettings } from './etcdctl.ts';

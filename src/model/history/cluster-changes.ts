@@ -13,17 +13,17 @@ import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import { createCommitStallDetector } from './commit-stall.ts';
 import { type CordonedNode, createCordonTracker } from './cordoned-nodes.ts';
 import { createDivergenceDetector, type Divergence } from './divergence.ts';
-import { createEpisodeTracker } from './episode-tracker.ts';
-import type { Episode } from './episodes.ts';
+import { createEpisodeTracker } from './episodes/episode-tracker.ts';
+import type { Episode } from './episodes/episodes.ts';
+import { createResetDetector } from './episodes/restart-detector.ts';
+import { createUnseenRestartTracker, type UnseenRestart } from './episodes/unseen-restart.ts';
 import { createRenewalTracker, type LeaseRenewals } from './lease-renewals.ts';
 import { createLockTracker, type LockProgress } from './lock-progress.ts';
 import { createMaintenanceTracker, type NodeMaintenance } from './node-maintenance.ts';
 import { derivePast, type Past } from './past/past.ts';
 import { createQuorumTracker, type QuorumProof } from './quorum-proof.ts';
-import { createResetDetector } from './restart-detector.ts';
 import { createRollbackDetector, type Rollback } from './rollback.ts';
-import { createUnseenRestartTracker, type UnseenRestart } from './unseen-restart.ts';
-import { createValueChanges, type SampleTime, type ValueChanges } from './value-changes.ts';
+import { createValueChanges, type SampleTime, type ValueChanges } from './store/value-changes.ts';
 import { deriveWritesState, type WritesState } from './write-availability.ts';
 
 /** Cluster state that is derived across samples and stored as a list of changes. */

@@ -3,10 +3,10 @@ import type { PageShape } from '../sample/metric-set.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import type { WritesSample } from '../sample/writes-sample.ts';
 import { createClusterChanges } from './cluster-changes.ts';
-import { ColumnStore } from './column.ts';
-import { createElapsedClock, shiftSampleClock } from './elapsed-time.ts';
 import { type ColumnDefinition, type HistoryState, Moment } from './moment.ts';
-import { SampleStore } from './sample-store.ts';
+import { ColumnStore } from './store/column.ts';
+import { createElapsedClock, shiftSampleClock } from './store/elapsed-time.ts';
+import { SampleStore } from './store/sample-store.ts';
 import { createTunnelGapFiller } from './tunnel-gaps.ts';
 
 /** One hour of seven members, polled every two seconds. */

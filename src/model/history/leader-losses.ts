@@ -1,10 +1,10 @@
 import { listSeries, type MetricSet } from '../sample/metric-set.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { sumSeries } from '../sample/series-index.ts';
-import { findLastRestart, isLasting, listEpisodes } from './episodes.ts';
+import { findLastRestart, isLasting, listEpisodes } from './episodes/episodes.ts';
+import { getStartTime } from './episodes/process-start.ts';
 import { getElectionTime } from './link-evidence.ts';
 import type { Moment } from './moment.ts';
-import { getStartTime } from './process-start.ts';
 
 /**
  * How often a member lost contact with a leader that remained the leader. etcd counts a leader change when it finds the

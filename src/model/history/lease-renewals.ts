@@ -1,7 +1,7 @@
 import { hourMs } from '../../util/time.ts';
 import { findApiServerLease } from '../sample/kubernetes-sample.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
-import { getClockOffsetMs } from './process-start.ts';
+import { getClockOffsetMs } from './episodes/process-start.ts';
 
 /** When the programs on a member's node last renewed their leases, in elapsed ms. Undefined without a known lease. */
 export type LeaseRenewals = { readonly kubelet?: number | undefined; readonly apiServer?: number | undefined };

@@ -1,10 +1,10 @@
 import { timings } from '../core/timings.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { sumSeries } from '../sample/series-index.ts';
-import { findOngoingEpisode, isDowntime, listEpisodes } from './episodes.ts';
+import { findOngoingEpisode, isDowntime, listEpisodes } from './episodes/episodes.ts';
+import { getProcessAge } from './episodes/process-start.ts';
 import type { Moment } from './moment.ts';
 import { getPageSpanBetween, sumIncrease } from './page-span.ts';
-import { getProcessAge } from './process-start.ts';
 
 /**
  * When a member last came back, in monotonic ms. Peers need a moment to reconnect after that. A relayed page can be

@@ -3,9 +3,9 @@ import { isWitnessed, seesLeader } from '../sample/access.ts';
 import { isPreparedLock, isSameLock, type MaintenanceLock } from '../sample/lock-sample.ts';
 import { findHighestStatus, maxCaughtUpLag } from '../sample/raft-status.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
-import { type Episode, findLastStart } from './episodes.ts';
-import { getLocalStartTime, startErrorMs } from './process-start.ts';
-import { hasRestartedSince } from './restart-evidence.ts';
+import { type Episode, findLastStart } from './episodes/episodes.ts';
+import { getLocalStartTime, startErrorMs } from './episodes/process-start.ts';
+import { hasRestartedSince } from './episodes/restart-evidence.ts';
 
 /** How far the maintenance of a prepared lock has got. Each flag stays set once it is set. */
 export type LockProgress = {

@@ -2,9 +2,9 @@ import { timings } from '../core/timings.ts';
 import { hasResponded, isUnstarted, seesLeader } from '../sample/access.ts';
 import { findHighestStatus, getCommitIndex } from '../sample/raft-status.ts';
 import type { MemberSample } from '../sample/sample.ts';
-import { getSecondsSinceRestart } from './episodes.ts';
+import { getSecondsSinceRestart } from './episodes/episodes.ts';
+import { getStartTime } from './episodes/process-start.ts';
 import type { ColumnDefinition, Moment } from './moment.ts';
-import { getStartTime } from './process-start.ts';
 import { isLeaderWorking } from './write-availability.ts';
 
 /** Returns for how many seconds (up to about `maxSeconds`) a member has matched, or undefined if it does not now. */

@@ -1,8 +1,8 @@
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import type { ClusterChanges, ClusterValues, MemberValues } from './cluster-changes.ts';
-import { type ColumnStore, HistoryColumn } from './column.ts';
-import type { SampleStore, StoredSample } from './sample-store.ts';
-import type { ValueChange } from './value-changes.ts';
+import { type ColumnStore, HistoryColumn } from './store/column.ts';
+import type { SampleStore, StoredSample } from './store/sample-store.ts';
+import type { ValueChange } from './store/value-changes.ts';
 
 /** The state that all moments of a history share. `moments` is oldest first, and `changes` outlives evicted moments. */
 export type HistoryState = {

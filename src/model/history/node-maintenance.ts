@@ -3,8 +3,8 @@ import { areMembersKnown, seesLeader } from '../sample/access.ts';
 import type { MemberNode } from '../sample/kubernetes-sample.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import { type CordonedNode, findMemberNode, inferMaintenance, maxMaintenanceSeconds } from './cordoned-nodes.ts';
-import { type Episode, isDowntime } from './episodes.ts';
-import { getLocalStartTime } from './process-start.ts';
+import { type Episode, isDowntime } from './episodes/episodes.ts';
+import { getLocalStartTime } from './episodes/process-start.ts';
 
 /** One maintenance of a member's node. Times are wall ms, and undefined if the step is pending or was not observed. */
 export type NodeMaintenance = {

@@ -1,8 +1,8 @@
 import { hasLabels, type LabelFilter } from '../sample/metric-set.ts';
+import { getStartTime } from './episodes/process-start.ts';
 import type { PagePair } from './increase.ts';
 import { computeIncrease } from './increase.ts';
 import type { Moment } from './moment.ts';
-import { getStartTime } from './process-start.ts';
 
 /** A member's metrics pages over a window, as one or more pairs to compare. The window is split at each restart. */
 export type PageSpan = {

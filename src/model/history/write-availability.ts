@@ -10,7 +10,7 @@ import { countPendingProposals, findLeaderSample } from '../sample/raft-status.t
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import { sumSeries } from '../sample/series-index.ts';
 import { hasCommitted, provesQuorum, type QuorumProof } from './quorum-proof.ts';
-import type { ValueChange } from './value-changes.ts';
+import type { ValueChange } from './store/value-changes.ts';
 
 /** Whether etcd accepts writes. An election that fits between two samples goes unnoticed. */
 export type WritesState = 'ok' | 'fail' | 'unknown';

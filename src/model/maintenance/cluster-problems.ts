@@ -8,7 +8,7 @@ import { findAlarmDenial, findDenialReason, formatDenial } from '../sample/conne
 import { describeUnknownAlarm } from '../view/alarms.ts';
 import type { Facts } from '../view/facts.ts';
 import { noEtcdAdvice, noEtcdText } from '../view/failed-discovery.ts';
-import { awaitsWitness, hasIssue } from '../view/member-state.ts';
+import { awaitsWitness, hasIssue } from '../view/members/member-state.ts';
 import { describeUnqueriedVoters, isVoter, listUnqueriedVoters } from '../view/quorum.ts';
 import type { Alarm, MemberView } from '../view/view.ts';
 import { listForcedMembers } from './forced-cluster.ts';

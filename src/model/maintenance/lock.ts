@@ -3,13 +3,13 @@ import { quoteShellArg } from '../../util/strings.ts';
 import { formatClock } from '../../util/time.ts';
 import type { Step } from '../core/step.ts';
 import { timings } from '../core/timings.ts';
+import { markProcess } from '../history/episodes/restart-evidence.ts';
 import type { LockProgress } from '../history/lock-progress.ts';
-import { markProcess } from '../history/restart-evidence.ts';
 import { getMemberLabel } from '../sample/access.ts';
 import { isPreparedLock, isSameLock, type MaintenanceLock } from '../sample/lock-sample.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import type { Facts } from '../view/facts.ts';
-import { isUnavailable } from '../view/member-state.ts';
+import { isUnavailable } from '../view/members/member-state.ts';
 
 /** The etcd key of the maintenance lock. All releases must agree on it. */
 export const lockKeyName = 'etcdoc/reservation';

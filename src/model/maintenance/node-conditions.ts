@@ -3,8 +3,8 @@ import { type GateResult, gateResults, type Refusal } from '../core/gate-result.
 import { timings } from '../core/timings.ts';
 import { findApiServerLease, isOnMemberHost } from '../sample/kubernetes-sample.ts';
 import type { Facts } from '../view/facts.ts';
-import { describeShortfall, isOverdue } from '../view/node-return.ts';
-import { findOpenMaintenance, findPlannedReboot, listCordonedVoters } from '../view/reboots.ts';
+import { describeShortfall, isOverdue } from '../view/nodes/node-return.ts';
+import { findOpenMaintenance, findPlannedReboot, listCordonedVoters } from '../view/nodes/reboots.ts';
 import type { MemberView } from '../view/view.ts';
 import { waitAndRetry } from './cluster-problems.ts';
 import { type ConditionRules, type DrainContext, markUnchecked } from './condition.ts';

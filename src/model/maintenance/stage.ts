@@ -6,9 +6,8 @@ import { isPresent } from '../core/step.ts';
 import { getDowntimeSeconds, isRebootInDoubt, isStillDown, type NodeMaintenance } from '../history/node-maintenance.ts';
 import { hasResponded, isReconnecting } from '../sample/access.ts';
 import type { PodScanSample } from '../sample/kubernetes-sample.ts';
-import { isUnavailable } from '../view/member-state.ts';
-import { describeShortfall, isOverdue, type NodeShortfall } from '../view/node-return.ts';
-import { listMissingVoters } from '../view/quorum.ts';
+import { isUnavailable } from '../view/members/member-state.ts';
+import { describeShortfall, isOverdue, type NodeShortfall } from '../view/nodes/node-return.ts';
 import {
   findOpenMaintenance,
   findShortfallAfterReboot,
@@ -16,7 +15,8 @@ import {
   formatRebootProgress,
   isDrainUnfinished,
   isRebooting,
-} from '../view/reboots.ts';
+} from '../view/nodes/reboots.ts';
+import { listMissingVoters } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { type DrainAssessment, getDrain } from './can-drain.ts';
 import {

@@ -1,13 +1,9 @@
 import { plural } from '../../util/format.ts';
 import { capitalize } from '../../util/strings.ts';
 import { clusterSubject } from '../checks/check.ts';
-import {
-  findAdvisories,
-  findLatestPatch,
-  isNewerThanAdvisories,
-  lastAdvisoryReview,
-} from '../checks/config/advisories.ts';
-import { findAffectedRange, formatKnownBug, type KnownBug } from '../checks/config/bug.ts';
+import { type DistributionId, getDistributionProfile } from '../commands/distributions.ts';
+import { findAdvisories, findLatestPatch, isNewerThanAdvisories, lastAdvisoryReview } from '../releases/advisories.ts';
+import { findAffectedRange, formatKnownBug, type KnownBug } from '../releases/bug.ts';
 import {
   type ClusterCondition,
   type ClusterConditions,
@@ -15,10 +11,9 @@ import {
   conditionNames,
   describeCondition,
   evaluateConditions,
-} from '../checks/config/conditions.ts';
-import { type BugCategory, findKnownBugs, oldestSupportedVersion } from '../checks/config/known-bugs.ts';
-import { findUpgradeGuide, getDistributionUpgrade, type UpgradeGuide } from '../checks/config/upgrade-facts.ts';
-import { type DistributionId, getDistributionProfile } from '../commands/distributions.ts';
+} from '../releases/conditions.ts';
+import { type BugCategory, findKnownBugs, oldestSupportedVersion } from '../releases/known-bugs.ts';
+import { findUpgradeGuide, getDistributionUpgrade, type UpgradeGuide } from '../releases/upgrade-facts.ts';
 import { compareVersions, toMinorVersion } from '../sample/versions.ts';
 import type { Finding } from '../view/finding.ts';
 import { findDowngradeTarget } from '../view/version-direction.ts';

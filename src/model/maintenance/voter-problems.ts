@@ -13,10 +13,10 @@ import { timings } from '../core/timings.ts';
 import { findStalledScrapeUrl, lacksAddress, seesLeader } from '../sample/access.ts';
 import { servesPeersOnly } from '../sample/peer-port-sample.ts';
 import { maxCaughtUpLag } from '../sample/raft-status.ts';
-import { getCurrentState, hasIssue, type MemberIssue } from '../view/member-state.ts';
+import { getCurrentState, hasIssue, type MemberIssue } from '../view/members/member-state.ts';
+import { formatSlowness } from '../view/members/slowness.ts';
+import type { Starvation } from '../view/members/starvation.ts';
 import { isVoter } from '../view/quorum.ts';
-import { formatSlowness } from '../view/slowness.ts';
-import type { Starvation } from '../view/starvation.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 
 /** Why a voter cannot be relied on to commit writes. */

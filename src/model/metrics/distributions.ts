@@ -1,6 +1,6 @@
 import { sum, sumBy } from '../../util/math.ts';
+import { getScrapeTime, hasRestartedBetween } from '../history/episodes/process-start.ts';
 import { type BucketIncrease, computeBucketIncrease, type PagePair } from '../history/increase.ts';
-import { getScrapeTime, hasRestartedBetween } from '../history/process-start.ts';
 import { hasResponded } from '../sample/access.ts';
 import type { ClusterSample } from '../sample/sample.ts';
 import { sumSeries } from '../sample/series-index.ts';

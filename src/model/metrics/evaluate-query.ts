@@ -1,8 +1,8 @@
 import { getOrCreate } from '../../util/collections.ts';
 import { measureApplyLag } from '../history/apply-lag.ts';
+import { getClockOffsetMs } from '../history/episodes/process-start.ts';
 import { measureStall } from '../history/member-history.ts';
 import type { Moment } from '../history/moment.ts';
-import { getClockOffsetMs } from '../history/process-start.ts';
 import { measureRevisionRate } from '../history/rate-over-time.ts';
 import { confirmReadDelay, measureReadDelay, slowReadSeconds } from '../history/read-delay.ts';
 import type { HostCounter, HostGauge, HostSample } from '../sample/host-sample.ts';

@@ -1,7 +1,7 @@
 import { getOrCreate, memoizeRecent } from '../../util/collections.ts';
-import { isLasting, listRecentEpisodes } from '../history/episodes.ts';
+import { isLasting, listRecentEpisodes } from '../history/episodes/episodes.ts';
+import { getStartTime } from '../history/episodes/process-start.ts';
 import type { ColumnDefinition, Moment } from '../history/moment.ts';
-import { getStartTime } from '../history/process-start.ts';
 import type { LabelFilter, MetricSet } from '../sample/metric-set.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { sumSeries, toSumFamily } from '../sample/series-index.ts';

@@ -1,6 +1,6 @@
 import { memoizeRecent } from '../../util/collections.ts';
 import { timings } from '../core/timings.ts';
-import { isDowntime, isUnreached, listEpisodes } from '../history/episodes.ts';
+import { isDowntime, isUnreached, listEpisodes } from '../history/episodes/episodes.ts';
 import type { Moment } from '../history/moment.ts';
 import { sumIncrease } from '../history/page-span.ts';
 import { getLinkDetectionSeconds, missingShare } from '../history/peer-traffic.ts';

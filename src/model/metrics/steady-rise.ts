@@ -1,7 +1,7 @@
 import { sum } from '../../util/math.ts';
+import { getProcessAge } from '../history/episodes/process-start.ts';
 import type { Moment } from '../history/moment.ts';
 import { getPast } from '../history/past/past.ts';
-import { getProcessAge } from '../history/process-start.ts';
 
 /** Whether every step is at least a third of the mean step. That rules out single steps and cycles. */
 export function isSteadyRise(values: readonly number[]): boolean {

@@ -2,7 +2,7 @@ import { joinLabels, plural } from '../../util/format.ts';
 import type { Message } from '../core/message.ts';
 import { findStalledScrapeUrl, hasPrivatePort } from '../sample/access.ts';
 import { guessNodeNames } from '../sample/kubernetes-sample.ts';
-import { explainOutOfReach, listOutOfReach } from '../view/members.ts';
+import { explainOutOfReach, listOutOfReach } from '../view/members/members.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 
 /** Says how to get the metrics of members that have never served any. Returns undefined if there are none. */

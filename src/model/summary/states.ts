@@ -10,6 +10,7 @@ import { areMembersKnown, isReconnecting, isUnobservable, seesLeader } from '../
 import { findDenialReason } from '../sample/connection-errors.ts';
 import { listUnexplained } from '../view/cause.ts';
 import { lacksCertificates, noEtcdSteps, noEtcdText, partialViewText } from '../view/failed-discovery.ts';
+import { isRebooting } from '../view/nodes/reboots.ts';
 import {
   describeUnqueriedVoters,
   getBestCaseMargin,
@@ -21,7 +22,6 @@ import {
   listMissingVoters,
   listUnqueriedVoters,
 } from '../view/quorum.ts';
-import { isRebooting } from '../view/reboots.ts';
 import { assessReads, assessService, describeService } from '../view/service.ts';
 import type { Alarm, ClusterView } from '../view/view.ts';
 import { pickStateColor } from './impact.ts';

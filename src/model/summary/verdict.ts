@@ -1,6 +1,6 @@
 import { getWorstSeverity, type Level, type Severity } from '../core/severity.ts';
 import { areAlarmsHidden, isReconnecting, isUnobservable, seesLeader } from '../sample/access.ts';
-import { awaitsWitness, hasIssue } from '../view/member-state.ts';
+import { awaitsWitness, hasIssue } from '../view/members/member-state.ts';
 import { getBestCaseMargin, hasUnseenNode, listLeaderlessEndpoints, listUnqueriedVoters } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 

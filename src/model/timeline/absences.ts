@@ -1,5 +1,5 @@
 import { formatClock } from '../../util/time.ts';
-import { type Episode, getEpisodeSeconds, isUnreached, listEpisodes } from '../history/episodes.ts';
+import { type Episode, getEpisodeSeconds, isUnreached, listEpisodes } from '../history/episodes/episodes.ts';
 import type { Moment } from '../history/moment.ts';
 import { qualifyDuration } from '../history/streak.ts';
 import { formatWholeSeconds, listOrCount } from './labels.ts';

@@ -5,7 +5,13 @@ import { capitalize } from '../../util/strings.ts';
 import { findCauseDefinition } from '../causes/causes.ts';
 import { listForms, trimPeriod } from '../core/message.ts';
 import { timings } from '../core/timings.ts';
-import { findLastStart, formatRestartCount, getEpisodeSeconds, isUnreached, wasGone } from '../history/episodes.ts';
+import {
+  findLastStart,
+  formatRestartCount,
+  getEpisodeSeconds,
+  isUnreached,
+  wasGone,
+} from '../history/episodes/episodes.ts';
 import { qualifyDuration } from '../history/streak.ts';
 import type { Finding } from '../view/finding.ts';
 import { getBestCaseMargin } from '../view/quorum.ts';

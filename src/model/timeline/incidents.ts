@@ -4,7 +4,7 @@ import { downtimeChecks } from '../causes/cause-definition.ts';
 import { findCause, findCauseDefinition } from '../causes/causes.ts';
 import { compareSeverity, type Severity } from '../core/severity.ts';
 import { timings } from '../core/timings.ts';
-import { shiftTimes } from '../history/elapsed-time.ts';
+import { shiftTimes } from '../history/store/elapsed-time.ts';
 import type { Cause } from '../view/cause.ts';
 import type { Alert, EventEntry, Finding } from '../view/finding.ts';
 import { createDowntimeTracker, downtimeTopic } from './downtime.ts';

@@ -1,7 +1,6 @@
 import { getOrCreate } from '../../util/collections.ts';
 import { formatClock } from '../../util/time.ts';
 import { listForms } from '../core/message.ts';
-import { shiftTimes } from '../history/elapsed-time.ts';
 import {
   bootReportMs,
   getDowntimeSeconds,
@@ -9,10 +8,11 @@ import {
   isStillDown,
   type NodeMaintenance,
 } from '../history/node-maintenance.ts';
+import { shiftTimes } from '../history/store/elapsed-time.ts';
 import { isStanding } from '../summary/standing.ts';
 import type { EventEntry } from '../view/finding.ts';
+import { isDrainUnfinished, isRebooting } from '../view/nodes/reboots.ts';
 import { getBestCaseMargin } from '../view/quorum.ts';
-import { isDrainUnfinished, isRebooting } from '../view/reboots.ts';
 import { buildLabel, describeWritePause, formatWholeSeconds, measurePauseSince } from './labels.ts';
 import {
   type EntryLabel,

@@ -1,6 +1,6 @@
 import { maxSeverity, type Severity } from '../core/severity.ts';
-import { shiftTimes } from '../history/elapsed-time.ts';
 import type { Moment } from '../history/moment.ts';
+import { shiftTimes } from '../history/store/elapsed-time.ts';
 import type { EventEntry } from '../view/finding.ts';
 import { maxTimelineEntries, type TimelineEntry } from '../view/timeline-entry.ts';
 import type { ClusterView } from '../view/view.ts';

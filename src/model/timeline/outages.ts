@@ -1,4 +1,4 @@
-import { shiftTimes } from '../history/elapsed-time.ts';
+import { shiftTimes } from '../history/store/elapsed-time.ts';
 import { qualifyDuration } from '../history/streak.ts';
 import type { Alert } from '../view/finding.ts';
 import type { ClusterView } from '../view/view.ts';

@@ -1,7 +1,7 @@
 import { isBreached } from '../core/severity.ts';
 import { timings } from '../core/timings.ts';
 import type { CheckTag } from '../core/traits.ts';
-import { findOngoingEpisode, isDowntime, isLasting, listEpisodes } from '../history/episodes.ts';
+import { findOngoingEpisode, isDowntime, isLasting, listEpisodes } from '../history/episodes/episodes.ts';
 import type { Moment } from '../history/moment.ts';
 import { getPageSpan } from '../history/page-span.ts';
 import { getWritesState } from '../history/write-availability.ts';
@@ -11,7 +11,7 @@ import { withLevel } from '../metrics/read-metric.ts';
 import { metricRegistry } from '../metrics/registry.ts';
 import { pastAbsences } from '../sample/absence.ts';
 import { getUniqueLabel, isLearner } from '../sample/access.ts';
-import { findLastPacketLoss, findPacketLoss } from './packet-loss.ts';
+import { findLastPacketLoss, findPacketLoss } from './members/packet-loss.ts';
 
 /** Something that made requests slow or fail until `endedAt` (wall ms). `text` is a clause: "cp-2 was down". */
 export type Disturbance = { readonly text: string; readonly endedAt: number };

@@ -3,7 +3,7 @@ import { findLabelById, getUniqueLabel } from '../sample/access.ts';
 import { getAlarmName, type KnownAlarm, listActiveAlarms, noMemberId, parseAlarms } from '../sample/alarms.ts';
 import type { ClusterSample } from '../sample/sample.ts';
 import { compareVersions } from '../sample/versions.ts';
-import { compareNames } from './members.ts';
+import { compareNames } from './members/members.ts';
 import type { Alarm, ClusterView, MemberView } from './view.ts';
 
 /** Rewrites an entry of Status.errors as "alarm NOSPACE of cp-2". etcd's decimal member id is shown nowhere else. */

@@ -1,10 +1,10 @@
 import { getOrCreate, memoizeRecent } from '../../util/collections.ts';
 import { hourMs } from '../../util/time.ts';
-import { getSecondsSinceRestart, isDowntime, listEpisodes } from '../history/episodes.ts';
+import { getSecondsSinceRestart, isDowntime, listEpisodes } from '../history/episodes/episodes.ts';
 import type { Moment } from '../history/moment.ts';
 import { leaderChangeFamily } from '../history/past/elections.ts';
 import { getPast } from '../history/past/past.ts';
-import type { ValueChange } from '../history/value-changes.ts';
+import type { ValueChange } from '../history/store/value-changes.ts';
 import { evaluateQuery } from '../metrics/evaluate-query.ts';
 import { createMetricContext } from '../metrics/evaluation.ts';
 import type { MetricQuery } from '../metrics/query.ts';

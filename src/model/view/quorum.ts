@@ -15,7 +15,7 @@ import {
   seesLeader,
 } from '../sample/access.ts';
 import type { EndpointSample, UnpolledMember } from '../sample/sample.ts';
-import { awaitsWitness, hasIssue, isUnavailable } from './member-state.ts';
+import { awaitsWitness, hasIssue, isUnavailable } from './members/member-state.ts';
 import type { ClusterView, MemberView, Quorum } from './view.ts';
 
 /** The screen, the gates and recovery all read this decision. */

@@ -2,8 +2,8 @@ import { joinLabels, plural } from '../../util/format.ts';
 import { areAlarmsHidden, areMembersKnown, seesLeader } from '../sample/access.ts';
 import type { ErrorCode, SampleError } from '../sample/sample.ts';
 import type { Facts } from './facts.ts';
-import { hasCompletedRead } from './member-reads.ts';
-import { hasIssue } from './member-state.ts';
+import { hasCompletedRead } from './members/member-reads.ts';
+import { hasIssue } from './members/member-state.ts';
 import { countsTowardsQuorum, getBestCaseMargin } from './quorum.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { findLastRestart } from '../history/episodes.ts';
+import { findLastRestart } from '../history/episodes/episodes.ts';
 import type { Moment } from '../history/moment.ts';
 import { compareVersions, countMinorsApart } from '../sample/versions.ts';
 import type { ClusterView } from './view.ts';

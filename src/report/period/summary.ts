@@ -4,7 +4,7 @@ import type { StateColor } from '../../model/summary/state-definition.ts';
 import type { Period } from '../../model/timeline/period/period.ts';
 import type { PeriodRow } from '../../model/timeline/period/period-timeline.ts';
 import { compareBadges, isProblemState, nameAbsence } from '../../model/timeline/period/period-timeline.ts';
-import { compareNames } from '../../model/view/members.ts';
+import { compareNames } from '../../model/view/members/members.ts';
 import { hasOnlyMetrics } from '../../model/view/service.ts';
 import { formatTimes, joinLabels, joinNames, plural } from '../../util/format.ts';
 import { formatPeriodTime, formatSpanLength, formatSpanTotal } from './format-time.ts';

@@ -9,7 +9,7 @@ import type { Levels } from '../../model/metrics/registry/entry.ts';
 import { metricRegistry } from '../../model/metrics/registry.ts';
 import { findBreachedLevel, getMetricLevels, hasThresholds } from '../../model/metrics/thresholds.ts';
 import type { TrendRequest } from '../../model/metrics/trends.ts';
-import { isRebooting } from '../../model/view/reboots.ts';
+import { isRebooting } from '../../model/view/nodes/reboots.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import type { Unit } from '../../util/format.ts';
 import type { Display, PaneContext, Span, Tone } from '../pane.ts';

@@ -12,15 +12,15 @@ import type { RollingMaintenance } from '../../model/maintenance/progress.ts';
 import { getReading } from '../../model/metrics/custom-metrics.ts';
 import type { MetricEntry } from '../../model/metrics/registry/entry.ts';
 import type { MetricId } from '../../model/metrics/registry.ts';
-import { formatApplyLag } from '../../model/view/health.ts';
-import { isOverdue } from '../../model/view/node-return.ts';
-import { isVoter } from '../../model/view/quorum.ts';
+import { formatApplyLag } from '../../model/view/members/health.ts';
+import { isOverdue } from '../../model/view/nodes/node-return.ts';
 import {
   findShortfallAfterReboot,
   isDrainUnfinished,
   isRebooting,
   measureRebootSeconds,
-} from '../../model/view/reboots.ts';
+} from '../../model/view/nodes/reboots.ts';
+import { isVoter } from '../../model/view/quorum.ts';
 import type { ClusterView, MemberRole, MemberView } from '../../model/view/view.ts';
 import { fitText, measureWidth } from '../../text/width.ts';
 import { formatBytes, formatDuration, formatRatio, formatSeconds } from '../../util/format.ts';

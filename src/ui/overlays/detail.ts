@@ -10,7 +10,7 @@ import { findBreachedLevel, getMetricLevels } from '../../model/metrics/threshol
 import { type Access, getMetricsRoute, getUniqueLabel, isStatusDenied } from '../../model/sample/access.ts';
 import { getAlarmName, noMemberId } from '../../model/sample/alarms.ts';
 import type { ErrorKind, MetricsSample } from '../../model/sample/sample.ts';
-import { describeControlPlane } from '../../model/view/control-plane.ts';
+import { describeControlPlane } from '../../model/view/nodes/control-plane.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import { formatCount, formatInteger, formatSeconds, formatValue } from '../../util/format.ts';
 import { sum } from '../../util/math.ts';

@@ -4,7 +4,7 @@ import { isPresent } from '../../model/core/step.ts';
 import type { AnyMetricId } from '../../model/metrics/custom-metrics.ts';
 import { getMetric, getReading, isInRegistry } from '../../model/metrics/custom-metrics.ts';
 import { adviseOnMissingMetrics } from '../../model/summary/metrics-hint.ts';
-import { formatHealth, isRebooting } from '../../model/view/reboots.ts';
+import { formatHealth, isRebooting } from '../../model/view/nodes/reboots.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import { formatValue } from '../../util/format.ts';
 import { clamp } from '../../util/math.ts';

@@ -1,5 +1,5 @@
 import type { Severity } from '../../model/core/severity.ts';
-import { isRebooting } from '../../model/view/reboots.ts';
+import { isRebooting } from '../../model/view/nodes/reboots.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import type { Display, Span, Tone } from '../pane.ts';
 import { span } from './row.ts';

@@ -5,7 +5,7 @@ import { mkdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
-import { minUpgradeVersions } from '../../../src/model/checks/config/upgrade-facts.ts';
+import { minUpgradeVersions } from '../../../src/model/releases/upgrade-facts.ts';
 import { compareVersions } from '../../../src/model/sample/versions.ts';
 import type { CheckV1 } from '../../../src/report/schema/check-v1.ts';
 import { type EtcdVersion, filterTestable, resolveEtcdBinary } from '../../lab/binaries.ts';

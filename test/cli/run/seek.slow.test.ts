@@ -5,7 +5,7 @@ import fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { formatRecording } from '../../../src/collector/recording/recorder.ts';
-import { shiftSampleClock } from '../../../src/model/history/elapsed-time.ts';
+import { shiftSampleClock } from '../../../src/model/history/store/elapsed-time.ts';
 import { createMonitor, screenOptions } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { renderScreenText } from '../../../src/ui/dashboard.tsx';

@@ -3,7 +3,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test 
 import { createMonitor } from '../../../src/model/monitor.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { assessCluster } from '../../../src/model/summary/verdict.ts';
-import { isUnavailable } from '../../../src/model/view/member-state.ts';
+import { isUnavailable } from '../../../src/model/view/members/member-state.ts';
 import { type LabApiServer, startApiServer } from '../../lab/api-server.ts';
 import { startCluster } from '../../lab/cluster.ts';
 import { toLabConnection } from '../../lab/connection.ts';

@@ -17,7 +17,8 @@ const destructiveWords =
 const modules = [
   'model/causes',
   'model/checks',
-  'model/files',
+  'model/releases',
+  'inspect/model',
   'model/metrics/registry',
   'model/commands',
   'diagnostics',

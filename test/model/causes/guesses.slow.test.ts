@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { planRescue } from '../../../src/model/actions/rescue.ts';
+import { planRescue } from '../../../src/actions/model/rescue.ts';
 import { formatStep } from '../../../src/model/core/step.ts';
 import type { PortState } from '../../../src/model/sample/peer-port-sample.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';

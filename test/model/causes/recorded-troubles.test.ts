@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { planRescue } from '../../../src/actions/model/rescue.ts';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
-import { planRescue } from '../../../src/model/actions/rescue.ts';
 import { formatStep } from '../../../src/model/core/step.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { watchSamples } from '../watch-recording.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { findAdvisories } from '../../../src/model/checks/config/advisories.ts';
+import { findAdvisories } from '../../../src/model/releases/advisories.ts';
 import { type MemberPlan, makePage, sampleCluster, startTimeMs } from '../samples.ts';
 import { listFindingsFor, listUnmeasuredFor, sampleEvery } from './check-findings.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { findLastRestart, listEpisodes } from '../../../src/model/history/episodes.ts';
+import { findLastRestart, listEpisodes } from '../../../src/model/history/episodes/episodes.ts';
 import { createHistory } from '../../../src/model/history/history.ts';
 import { type MemberPlan, makePage, sampleCluster, startTimeMs, toMemberId } from '../samples.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { isGapBetween } from '../../../src/model/history/elapsed-time.ts';
 import { createHistory } from '../../../src/model/history/history.ts';
+import { isGapBetween } from '../../../src/model/history/store/elapsed-time.ts';
 import { createShape } from '../../../src/model/sample/metric-set.ts';
 import { makeSample, sampleCluster, startTimeMs } from '../samples.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { checkChange } from '../../../src/model/actions/preconditions.ts';
+import { checkChange } from '../../../src/actions/model/preconditions.ts';
 import { assessDrains } from '../../../src/model/maintenance/can-drain.ts';
 import { assessUpgrade } from '../../../src/model/maintenance/upgrade/gate.ts';
 import type { ClusterView, MemberView } from '../../../src/model/view/view.ts';

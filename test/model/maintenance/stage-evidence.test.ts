@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { deriveMaintenanceStage } from '../../../src/model/maintenance/stage.ts';
-import { listPastReboots } from '../../../src/model/view/reboots.ts';
+import { listPastReboots } from '../../../src/model/view/nodes/reboots.ts';
 import { simulateView } from '../causes/views.ts';
 import { type MemberPlan, makePage, startTimeMs } from '../samples.ts';
 

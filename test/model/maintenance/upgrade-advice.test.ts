@@ -1,13 +1,9 @@
 import { expect, test } from 'vitest';
-import { lastAdvisoryReview } from '../../../src/model/checks/config/advisories.ts';
-import {
-  type ClusterConditions,
-  conditionNames,
-  describeCondition,
-} from '../../../src/model/checks/config/conditions.ts';
 import type { DistributionId } from '../../../src/model/commands/distributions.ts';
 import { addUpgradeAdvice, summarizeKnownBugs } from '../../../src/model/maintenance/upgrade-advice.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
+import { lastAdvisoryReview } from '../../../src/model/releases/advisories.ts';
+import { type ClusterConditions, conditionNames, describeCondition } from '../../../src/model/releases/conditions.ts';
 import { compareVersions } from '../../../src/model/sample/versions.ts';
 import { assessCluster } from '../../../src/model/summary/verdict.ts';
 import type { Finding } from '../../../src/model/view/finding.ts';

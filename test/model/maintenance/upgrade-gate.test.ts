@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { readFlags } from '../../../src/collector/discovery/command-line.ts';
 import { listRejectedValues } from '../../../src/inspect/upgrade/validate-settings.ts';
-import { pickVersionedFlags } from '../../../src/model/checks/config/etcd-flags.ts';
 import type { DistributionId } from '../../../src/model/commands/distributions.ts';
 import type { UpgradeEvidence, V2Leftovers } from '../../../src/model/maintenance/upgrade/context.ts';
 import { assessUpgrade } from '../../../src/model/maintenance/upgrade/gate.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
+import { pickVersionedFlags } from '../../../src/model/releases/etcd-flags.ts';
 import type { SettingKind } from '../../../src/model/sample/next-start.ts';
 import type { StatusSample } from '../../../src/model/sample/sample.ts';
 import { makePage, type Page, sampleCluster, toMemberId } from '../samples.ts';

@@ -2,8 +2,7 @@ import { hostname } from 'node:os';
 import { buffer } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
 import { pack } from 'tar-stream';
-import { bundleFiles } from '../../../model/files/bundle-layout.ts';
-import { type BundleFile, formatBundleContents, formatBundleSummary } from '../../../report/bundle-contents.ts';
+import { bundleFiles } from '../../../inspect/model/bundle-layout.ts';
 import { createAtomicFile } from '../../../system/atomic-file.ts';
 import { awaitWithTimeout } from '../../../system/deadline.ts';
 import { describeWriteError, UsageError } from '../../../text/errors.ts';
@@ -14,6 +13,7 @@ import { runUntilSignal } from '../../process/signals.ts';
 import { print, writeData } from '../../process/standard-output.ts';
 import { version } from '../../process/version.ts';
 import { createDefaultCheck } from '../check/check.ts';
+import { type BundleFile, formatBundleContents, formatBundleSummary } from './bundle-contents.ts';
 import { collectBundle } from './collect-bundle.ts';
 
 const writeTimeoutMs = 60_000;

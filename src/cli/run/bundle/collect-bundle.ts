@@ -7,21 +7,20 @@ import { type Diagnostic, toDiagnosticResult } from '../../../diagnostics/diagno
 import { diagnostics } from '../../../diagnostics/diagnostics.ts';
 import { type DiagnosticInput, locateEtcd, prepareDiagnostic } from '../../../diagnostics/run.ts';
 import { inspectPath } from '../../../inspect/inspect.ts';
+import { assessInspection } from '../../../inspect/model/assess.ts';
+import { bundleFiles } from '../../../inspect/model/bundle-layout.ts';
+import { formatInspectReport } from '../../../inspect/report/inspect-report.ts';
 import { createWindowFeed, type OpenEnricher } from '../../../loop/feed.ts';
 import { sampleFeed } from '../../../loop/measure.ts';
 import type { DiagnosticResult } from '../../../model/core/diagnostic.ts';
 import { defaultIntervalSeconds } from '../../../model/core/option-values.ts';
 import { timings } from '../../../model/core/timings.ts';
-import { assessInspection } from '../../../model/files/assess.ts';
-import { bundleFiles } from '../../../model/files/bundle-layout.ts';
 import { getBackupThresholds } from '../../../model/metrics/thresholds.ts';
 import { screenOptions } from '../../../model/monitor.ts';
 import type { ClusterSample } from '../../../model/sample/sample.ts';
 import { assessCluster, levelsToExitCode } from '../../../model/summary/verdict.ts';
 import type { ClusterView } from '../../../model/view/view.ts';
-import type { Bundle, BundleGap } from '../../../report/bundle-contents.ts';
 import { formatDiagnosticJson, formatDiagnosticResult } from '../../../report/diagnostic-report.ts';
-import { formatInspectReport } from '../../../report/files/inspect-report.ts';
 import { raceAbort, startDeadline } from '../../../system/deadline.ts';
 import { cleanLines } from '../../../text/clean.ts';
 import { errorMessage } from '../../../text/errors.ts';
@@ -31,6 +30,7 @@ import { autoDiagnose, createConnector } from '../../options/read-connection.ts'
 import { type CheckSetup, formatCheckFiles } from '../check/check.ts';
 import { runForResult } from '../diagnose/diagnose.ts';
 import { openProgress } from '../progress.ts';
+import type { Bundle, BundleGap } from './bundle-contents.ts';
 
 type Task = { readonly cancelled: AbortSignal; readonly show: (text: string) => void };
 

@@ -11,7 +11,7 @@ import {
 } from '../../../model/maintenance/can-drain.ts';
 import { isRecentlyStarted, reportsUptime } from '../../../model/maintenance/voter-problems.ts';
 import type { ExitCode } from '../../../model/summary/verdict.ts';
-import { isUnavailable } from '../../../model/view/member-state.ts';
+import { isUnavailable } from '../../../model/view/members/member-state.ts';
 import { isVoter } from '../../../model/view/quorum.ts';
 import { shortenNamesInResult } from '../../../model/view/short-names.ts';
 import type { ClusterView } from '../../../model/view/view.ts';

@@ -18,7 +18,7 @@ import { getBackupThresholds } from '../../../model/metrics/thresholds.ts';
 import type { MonitorOptions } from '../../../model/monitor.ts';
 import { isOnThisHost } from '../../../model/sample/access.ts';
 import { type FailOn, levelsToExitCode } from '../../../model/summary/verdict.ts';
-import { explainNoMember } from '../../../model/view/members.ts';
+import { explainNoMember } from '../../../model/view/members/members.ts';
 import type { ClusterView } from '../../../model/view/view.ts';
 import {
   formatDiagnosticJson,

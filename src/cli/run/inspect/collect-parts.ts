@@ -1,11 +1,11 @@
 import { normalize } from 'node:path';
+import { assessInspection } from '../../../inspect/model/assess.ts';
+import type { FileComparison } from '../../../inspect/model/compare.ts';
+import { findContradictions } from '../../../inspect/model/contradictions.ts';
+import type { Inspection, UnreadableFile } from '../../../inspect/model/inspection.ts';
+import type { ReportPart } from '../../../inspect/report/combined-report.ts';
+import type { InspectedFile } from '../../../inspect/report/inspect-report.ts';
 import { isPresent } from '../../../model/core/step.ts';
-import { assessInspection } from '../../../model/files/assess.ts';
-import type { FileComparison } from '../../../model/files/compare.ts';
-import { findContradictions } from '../../../model/files/contradictions.ts';
-import type { Inspection, UnreadableFile } from '../../../model/files/inspection.ts';
-import type { ReportPart } from '../../../report/files/combined-report.ts';
-import type { InspectedFile } from '../../../report/files/inspect-report.ts';
 import { wrapSteps } from '../../../report/text-layout.ts';
 import { getInputName } from '../../../system/input/input-files.ts';
 import { capitalize } from '../../../util/strings.ts';

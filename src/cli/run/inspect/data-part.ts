@@ -1,16 +1,16 @@
-import { levelRank } from '../../../model/core/severity.ts';
-import { compareFiles, type FileComparison } from '../../../model/files/compare.ts';
-import type { ClusterClaim } from '../../../model/files/contradictions.ts';
-import { getReadableParts } from '../../../model/files/inspection.ts';
-import type { PartVerdict } from '../../../model/files/verdict.ts';
-import type { ReportPart } from '../../../report/files/combined-report.ts';
+import { compareFiles, type FileComparison } from '../../../inspect/model/compare.ts';
+import type { ClusterClaim } from '../../../inspect/model/contradictions.ts';
+import { getReadableParts } from '../../../inspect/model/inspection.ts';
+import type { PartVerdict } from '../../../inspect/model/verdict.ts';
+import type { ReportPart } from '../../../inspect/report/combined-report.ts';
 import {
   fileLevelLabels,
   formatFileComparison,
   formatFileDetails,
   formatInspectReport,
   type InspectedFile,
-} from '../../../report/files/inspect-report.ts';
+} from '../../../inspect/report/inspect-report.ts';
+import { levelRank } from '../../../model/core/severity.ts';
 
 export type DataPart = ReportPart & { readonly comparison?: FileComparison | undefined };
 

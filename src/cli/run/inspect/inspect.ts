@@ -1,9 +1,9 @@
 import { statSync } from 'node:fs';
+import { decideFilesVerdict } from '../../../inspect/model/verdict.ts';
+import { formatCombinedJson, formatCombinedReport } from '../../../inspect/report/combined-report.ts';
 import { isSnapDirectory, suggestNearbyPaths } from '../../../inspect/suggest-paths.ts';
 import type { ColorChoice } from '../../../model/core/option-values.ts';
-import { decideFilesVerdict } from '../../../model/files/verdict.ts';
 import { colorizeReport } from '../../../report/colorize.ts';
-import { formatCombinedJson, formatCombinedReport } from '../../../report/files/combined-report.ts';
 import { getErrnoCode } from '../../../system/errno.ts';
 import { standardInput } from '../../../system/input/open-file.ts';
 import { UsageError } from '../../../text/errors.ts';

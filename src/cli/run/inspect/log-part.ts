@@ -6,10 +6,10 @@ import type { LineStats } from '../../../diagnostics/server-log/line-stats.ts';
 import type { TextWatcher } from '../../../diagnostics/server-log/log-source.ts';
 import { type LogKind, slowRequests } from '../../../diagnostics/server-log/patterns/log-pattern.ts';
 import type { KnownLatency } from '../../../diagnostics/server-log/usual-lines.ts';
+import { etcdMessage } from '../../../inspect/model/about-etcd.ts';
+import type { ReportPart } from '../../../inspect/report/combined-report.ts';
 import { isBreached, type Level } from '../../../model/core/severity.ts';
-import { etcdMessage } from '../../../model/files/about-etcd.ts';
 import { formatDiagnosticDetails } from '../../../report/diagnostic-report.ts';
-import type { ReportPart } from '../../../report/files/combined-report.ts';
 import type { InputFile } from '../../../system/input/input-files.ts';
 
 export type LogReader = {

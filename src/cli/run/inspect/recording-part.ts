@@ -1,4 +1,5 @@
 import type { KnownLatency } from '../../../diagnostics/server-log/usual-lines.ts';
+import type { ReportPart } from '../../../inspect/report/combined-report.ts';
 import type { Level } from '../../../model/core/severity.ts';
 import { createMonitor, screenOptions } from '../../../model/monitor.ts';
 import type { ClusterSample } from '../../../model/sample/sample.ts';
@@ -9,7 +10,6 @@ import { shortenNamesInText } from '../../../model/view/short-names.ts';
 import type { ClusterView } from '../../../model/view/view.ts';
 import { buildCheckReport } from '../../../report/check-json.ts';
 import { formatBriefReport } from '../../../report/check-text.ts';
-import type { ReportPart } from '../../../report/files/combined-report.ts';
 import { wrapStep } from '../../../report/text-layout.ts';
 import { createGarbageCollection } from '../../../system/garbage-collection.ts';
 import { standardInput } from '../../../system/input/open-file.ts';

@@ -1,8 +1,8 @@
 import { basename } from 'node:path';
+import { bundleFiles } from '../../../inspect/model/bundle-layout.ts';
+import type { ReportPart } from '../../../inspect/report/combined-report.ts';
 import { isBreached, type Level, levelRank, severityLabels } from '../../../model/core/severity.ts';
-import { bundleFiles } from '../../../model/files/bundle-layout.ts';
 import { verdictLevels } from '../../../model/summary/verdict.ts';
-import type { ReportPart } from '../../../report/files/combined-report.ts';
 import { wrapLabeled, wrapParagraph } from '../../../report/text-layout.ts';
 import { shorten } from '../../../text/shorten.ts';
 import { getNested, getOwn, tryParseJson } from '../../../util/json.ts';

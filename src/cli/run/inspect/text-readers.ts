@@ -1,5 +1,6 @@
 import { basename } from 'node:path';
 import type { LogEvidence } from '../../../diagnostics/server-log/evidence.ts';
+import { bundleFiles, bundleReports } from '../../../inspect/model/bundle-layout.ts';
 import {
   addEmptyFile,
   type BundleScan,
@@ -8,7 +9,6 @@ import {
   isConfigFile,
 } from '../../../inspect/saved/collect.ts';
 import { formatStep } from '../../../model/core/step.ts';
-import { bundleFiles, bundleReports } from '../../../model/files/bundle-layout.ts';
 import { createFileKindError } from '../../../system/input/file-kinds.ts';
 import { createFailingStream, describeFileError } from '../../../system/input/input-error.ts';
 import type { InputFile } from '../../../system/input/input-files.ts';

@@ -5,9 +5,7 @@ import { isWalFile, listWalFiles } from '../../../collector/etcd-files/wal-file.
 import type { EntryFilter } from '../../../inspect/entries/entry-filter.ts';
 import { createWalSearch } from '../../../inspect/entries/search-wal.ts';
 import { findLastObjectTime, findLastSnapshotIndex, type WalFiles } from '../../../inspect/entries/wal-time.ts';
-import { suggestNearbyPaths } from '../../../inspect/suggest-paths.ts';
-import { findWalCluster } from '../../../inspect/wal/wal-cluster.ts';
-import type { DetailedEntry } from '../../../model/files/wal.ts';
+import type { DetailedEntry } from '../../../inspect/model/wal.ts';
 import {
   createEntryNotes,
   formatTimedEntry,
@@ -16,7 +14,9 @@ import {
   formatWalEntryWithValues,
   timedEntryHeader,
   walEntryHeader,
-} from '../../../report/files/wal-entries.ts';
+} from '../../../inspect/report/wal-entries.ts';
+import { suggestNearbyPaths } from '../../../inspect/suggest-paths.ts';
+import { findWalCluster } from '../../../inspect/wal/wal-cluster.ts';
 import { getErrnoCode } from '../../../system/errno.ts';
 import { clean, cleanLines, joinPrintable, type PrintableText } from '../../../text/clean.ts';
 import { UsageError } from '../../../text/errors.ts';

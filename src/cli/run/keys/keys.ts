@@ -3,14 +3,14 @@ import { isDecodedBucket } from '../../../inspect/keys/bucket-details.ts';
 import type { KeyListQuery } from '../../../inspect/keys/key-table.ts';
 import { listBucketEntries, listBuckets, listKeysInFile } from '../../../inspect/keys/list-keys.ts';
 import { openDatabase } from '../../../inspect/keys/open-database.ts';
-import type { KeyOrder } from '../../../model/core/option-values.ts';
-import type { BucketEntry, BucketSummary, KeyList, ListedKey } from '../../../model/files/key-list.ts';
+import type { BucketEntry, BucketSummary, KeyList, ListedKey } from '../../../inspect/model/key-list.ts';
 import {
   createJsonListFormat,
   createTextListFormat,
   keyListColumns,
   type ListFormat,
-} from '../../../report/files/list-formats.ts';
+} from '../../../inspect/report/list-formats.ts';
+import type { KeyOrder } from '../../../model/core/option-values.ts';
 import { wrapParagraph } from '../../../report/text-layout.ts';
 import { clean, type PrintableText } from '../../../text/clean.ts';
 import { errorMessage, UsageError } from '../../../text/errors.ts';

@@ -1,35 +1,35 @@
 import { resolve } from 'node:path';
 import type { LocalConnection } from '../../../collector/wal/local-connection.ts';
 import { findEmptyStart } from '../../../diagnostics/auto/watch-local-data.ts';
+import { createWindowFeed } from '../../../loop/feed.ts';
+import { sampleFeed } from '../../../loop/measure.ts';
+import { isPresent } from '../../../model/core/step.ts';
+import { timings } from '../../../model/core/timings.ts';
+import { seesLeader } from '../../../model/sample/access.ts';
+import { awaitsWitness } from '../../../model/view/members/member-state.ts';
+import { isVoter } from '../../../model/view/quorum.ts';
+import type { ClusterView } from '../../../model/view/view.ts';
+import { type DataFile, findOwnRecord, listNamedMembers } from '../../../recovery/model/data-file.ts';
+import { isRebuilt, listFormerMembers, type ProbedMember, type RescueFiles } from '../../../recovery/model/evidence.ts';
+import { planUndo } from '../../../recovery/model/go-back.ts';
+import type { RescueGuide } from '../../../recovery/model/guide.ts';
+import { checkCluster, explainNoMemberList } from '../../../recovery/model/member-safety.ts';
+import { findMemberSubjects, type MemberSubject } from '../../../recovery/model/member-subject.ts';
+import { planMemberRescue } from '../../../recovery/model/rescue-member.ts';
+import { planQuorumRescue } from '../../../recovery/model/rescue-quorum.ts';
+import { isMemberRunning, sharesPeerUrl } from '../../../recovery/model/shared-steps.ts';
+import { sh } from '../../../recovery/model/steps/shell.ts';
 import {
   compareCopies,
   compareMemberHashes,
   probeMembers,
   probeOccupant,
   searchBackups,
-} from '../../../diagnostics/recovery/observe.ts';
-import { createDataFileReader, readRescueFiles, readWorkFiles } from '../../../diagnostics/recovery/read-files.ts';
-import { type LocalMember, readLocalMember } from '../../../diagnostics/recovery/read-host.ts';
-import { readHostPrograms } from '../../../diagnostics/recovery/read-programs.ts';
-import { createWindowFeed } from '../../../loop/feed.ts';
-import { sampleFeed } from '../../../loop/measure.ts';
-import { isPresent } from '../../../model/core/step.ts';
-import { timings } from '../../../model/core/timings.ts';
-import { type DataFile, findOwnRecord, listNamedMembers } from '../../../model/recovery/data-file.ts';
-import { isRebuilt, listFormerMembers, type ProbedMember, type RescueFiles } from '../../../model/recovery/evidence.ts';
-import { planUndo } from '../../../model/recovery/go-back.ts';
-import type { RescueGuide } from '../../../model/recovery/guide.ts';
-import { checkCluster, explainNoMemberList } from '../../../model/recovery/member-safety.ts';
-import { findMemberSubjects, type MemberSubject } from '../../../model/recovery/member-subject.ts';
-import { planMemberRescue } from '../../../model/recovery/rescue-member.ts';
-import { planQuorumRescue } from '../../../model/recovery/rescue-quorum.ts';
-import { isMemberRunning, sharesPeerUrl } from '../../../model/recovery/shared-steps.ts';
-import { sh } from '../../../model/recovery/steps/shell.ts';
-import { seesLeader } from '../../../model/sample/access.ts';
-import { awaitsWitness } from '../../../model/view/member-state.ts';
-import { isVoter } from '../../../model/view/quorum.ts';
-import type { ClusterView } from '../../../model/view/view.ts';
-import { formatGuideJson, formatGuideText, guideExitCodes } from '../../../report/rescue-guide.ts';
+} from '../../../recovery/observe.ts';
+import { createDataFileReader, readRescueFiles, readWorkFiles } from '../../../recovery/read-files.ts';
+import { type LocalMember, readLocalMember } from '../../../recovery/read-host.ts';
+import { readHostPrograms } from '../../../recovery/read-programs.ts';
+import { formatGuideJson, formatGuideText, guideExitCodes } from '../../../recovery/report/rescue-guide.ts';
 import { raceAbort } from '../../../system/deadline.ts';
 import { UsageError } from '../../../text/errors.ts';
 import { joinLabelsWithCommas } from '../../../util/format.ts';

@@ -7,7 +7,7 @@ import { listEtcdctlEndpoints } from '../../../model/commands/endpoint.ts';
 import { toEtcdctlValues, toEtcdctlVariable } from '../../../model/commands/etcdctl.ts';
 import { listProxiedHosts, readShellProxy } from '../../../model/commands/proxy.ts';
 import { explainFailedSetup } from '../../../model/view/failed-discovery.ts';
-import { listVotersLeaderLast } from '../../../model/view/members.ts';
+import { listVotersLeaderLast } from '../../../model/view/members/members.ts';
 import type { ClusterView } from '../../../model/view/view.ts';
 import { listEtcdctlPemWarnings } from '../../../system/pem/etcdctl-compatibility.ts';
 import { clean, cleanLines } from '../../../text/clean.ts';

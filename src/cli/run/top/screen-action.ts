@@ -1,8 +1,8 @@
+import { screenActions } from '../../../actions/model/actions.ts';
+import type { ActionEvent } from '../../../actions/model/outcome.ts';
+import { changesCluster } from '../../../actions/model/steps.ts';
 import { type MakePlan, prepareAction } from '../../../actions/run-action.ts';
 import type { Connection } from '../../../collector/transport/connection.ts';
-import { screenActions } from '../../../model/actions/actions.ts';
-import type { ActionEvent } from '../../../model/actions/outcome.ts';
-import { changesCluster } from '../../../model/actions/steps.ts';
 import type { AskUser } from '../../../model/core/consent.ts';
 import type { ActionId } from '../../../model/core/option-values.ts';
 

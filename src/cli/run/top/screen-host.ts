@@ -1,7 +1,7 @@
+import type { ActionEvent } from '../../../actions/model/outcome.ts';
 import type { Connection } from '../../../collector/transport/connection.ts';
 import { diagnostics } from '../../../diagnostics/diagnostics.ts';
 import type { Session } from '../../../loop/session.ts';
-import type { ActionEvent } from '../../../model/actions/outcome.ts';
 import type { AskUser } from '../../../model/core/consent.ts';
 import type { DiagnosticEvent, DiagnosticResult } from '../../../model/core/diagnostic.ts';
 import type { ClusterSample } from '../../../model/sample/sample.ts';

@@ -1,12 +1,12 @@
 import { basename } from 'node:path';
-import { isParsedOutput } from '../../../inspect/saved/detect.ts';
 import {
   decisiveMessage,
   etcdMessage,
   etcdName,
   isAboutEtcd,
   reportsFailure,
-} from '../../../model/files/about-etcd.ts';
+} from '../../../inspect/model/about-etcd.ts';
+import { isParsedOutput } from '../../../inspect/saved/detect.ts';
 import { redactLogText } from '../../../text/redact-log.ts';
 import { maxTextLength, shorten } from '../../../text/shorten.ts';
 import { type ClientProgram, clientPrograms, clientReady, rancherStart, unknownClient } from './client-programs.ts';

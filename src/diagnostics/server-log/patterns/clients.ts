@@ -1,11 +1,11 @@
-import { etcdErrors, joinRegexes, memberRefusal } from '../../../model/core/etcd-errors.ts';
 import {
   decisiveMessage,
   perfFailure,
   reportsFailure,
   serverMessage,
   stalledLearner,
-} from '../../../model/files/about-etcd.ts';
+} from '../../../inspect/model/about-etcd.ts';
+import { etcdErrors, joinRegexes, memberRefusal } from '../../../model/core/etcd-errors.ts';
 import { findClientProgram } from '../parse/client-programs.ts';
 import type { LogLine } from '../parse/log-entry.ts';
 import { findRejectionPattern } from './fallbacks.ts';

@@ -1,3 +1,4 @@
+import { reportsFailure } from '../../../inspect/model/about-etcd.ts';
 import { formatExitAdvice } from '../../../model/commands/exit-advice.ts';
 import {
   etcdErrors,
@@ -6,7 +7,6 @@ import {
   requestErrors,
   toRejectionKind,
 } from '../../../model/core/etcd-errors.ts';
-import { reportsFailure } from '../../../model/files/about-etcd.ts';
 import { mapValues } from '../../../util/collections.ts';
 import type { LogLine } from '../parse/log-entry.ts';
 import { clientFailures, type LogKind, type LogPattern } from './log-pattern.ts';

@@ -4,7 +4,7 @@ import { disruptive, onHost } from '../../core/step.ts';
 import { seesLeader } from '../../sample/access.ts';
 import type { MemberSample } from '../../sample/sample.ts';
 import type { Finding } from '../../view/finding.ts';
-import { findLeader } from '../../view/members.ts';
+import { findLeader } from '../../view/members/members.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type CauseContext, type CauseDefinition, detail, type PossibleCause } from '../cause-definition.ts';
 import { getFindings, getSoleMember, listAffectedMembers } from '../evidence.ts';

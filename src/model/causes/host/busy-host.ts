@@ -4,10 +4,10 @@ import { getWorstSeverity, isBreached } from '../../core/severity.ts';
 import { pickHealthySuccessor } from '../../maintenance/successor.ts';
 import type { Confidence } from '../../view/cause.ts';
 import type { Finding } from '../../view/finding.ts';
-import { findLastPacketLoss } from '../../view/packet-loss.ts';
+import { findLastPacketLoss } from '../../view/members/packet-loss.ts';
+import { listLatePolls, listRetransmittedPolls } from '../../view/members/response-delays.ts';
+import { guessShortage, measureCpuWait, minCpuWaitSeconds, type Shortage } from '../../view/members/shortage.ts';
 import { isVoter } from '../../view/quorum.ts';
-import { listLatePolls, listRetransmittedPolls } from '../../view/response-delays.ts';
-import { guessShortage, measureCpuWait, minCpuWaitSeconds, type Shortage } from '../../view/shortage.ts';
 import type { MemberView } from '../../view/view.ts';
 import {
   type CauseContext,

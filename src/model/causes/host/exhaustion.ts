@@ -1,7 +1,7 @@
 import { formatBytes, formatRatio } from '../../../util/format.ts';
 import { freeSpaceThresholds } from '../../checks/storage/file-system.ts';
 import { onHost, type Step } from '../../core/step.ts';
-import { isDowntime, listEpisodes } from '../../history/episodes.ts';
+import { isDowntime, listEpisodes } from '../../history/episodes/episodes.ts';
 import type { Moment } from '../../history/moment.ts';
 import { findLastReading } from '../../metrics/read-metric.ts';
 import { type MetricId, metricRegistry } from '../../metrics/registry.ts';

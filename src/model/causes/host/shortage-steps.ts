@@ -1,6 +1,6 @@
 import { getPeerHost } from '../../commands/endpoint.ts';
 import { type CommandStep, onHost, type Step } from '../../core/step.ts';
-import type { Shortage } from '../../view/shortage.ts';
+import type { Shortage } from '../../view/members/shortage.ts';
 import type { MemberView } from '../../view/view.ts';
 
 export const shortageSteps: Readonly<Record<Shortage['kind'], (member: MemberView) => readonly Step[]>> = {

@@ -15,7 +15,7 @@ import { sumSeries } from '../../sample/series-index.ts';
 import { maxKeysPerWriter } from '../../sample/writes-sample.ts';
 import type { Cause } from '../../view/cause.ts';
 import type { Finding } from '../../view/finding.ts';
-import { findLeader } from '../../view/members.ts';
+import { findLeader } from '../../view/members/members.ts';
 import { getMaxRevision } from '../../view/revision.ts';
 import type { MemberView } from '../../view/view.ts';
 import { describeWriter, findMainWriter, formatWriterShare } from '../../view/writes.ts';

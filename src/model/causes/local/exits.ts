@@ -2,7 +2,7 @@ import { formatDuration, formatDurationRange, plural } from '../../../util/forma
 import { joinFirstFew } from '../../../util/strings.ts';
 import { describeProbe, getExitAdvice } from '../../commands/exit-advice.ts';
 import type { Optional, Step } from '../../core/step.ts';
-import { findOngoingLoop, type LoggedLoop } from '../../history/crash-loop.ts';
+import { findOngoingLoop, type LoggedLoop } from '../../history/episodes/crash-loop.ts';
 import { abbreviatePaths, listFaults } from '../../sample/local-node.ts';
 import { hasExitError, type LoggedExit } from '../../sample/log-sample.ts';
 import type { SampleError } from '../../sample/sample.ts';

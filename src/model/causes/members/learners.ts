@@ -3,7 +3,7 @@ import { describeLearners, forgottenLearnerSeconds } from '../../checks/members/
 import { disruptive } from '../../core/step.ts';
 import { caughtUpEntries, measureLearnerWait, measureStall } from '../../history/member-history.ts';
 import { seesLeader } from '../../sample/access.ts';
-import { findLeader } from '../../view/members.ts';
+import { findLeader } from '../../view/members/members.ts';
 import { type CauseDefinition, detail } from '../cause-definition.ts';
 import { getFindings, getPeerConnections, pickLeaderOrVoter } from '../evidence.ts';
 import { blocksLearnersText } from './join-steps.ts';

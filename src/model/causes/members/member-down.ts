@@ -1,10 +1,10 @@
 import { formatDuration, joinNames } from '../../../util/format.ts';
 import { timings } from '../../core/timings.ts';
-import { findFrequentDisconnects } from '../../history/failed-starts.ts';
-import { findRecentExits } from '../../history/member-exits.ts';
+import { findFrequentDisconnects } from '../../history/episodes/failed-starts.ts';
+import { findRecentExits } from '../../history/episodes/member-exits.ts';
 import { hasOnlyTunnel } from '../../sample/access.ts';
 import type { Confidence } from '../../view/cause.ts';
-import { isStarting } from '../../view/member-state.ts';
+import { isStarting } from '../../view/members/member-state.ts';
 import type { MemberView } from '../../view/view.ts';
 import {
   type CauseContext,

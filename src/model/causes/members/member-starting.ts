@@ -14,8 +14,8 @@ import { measureMemberStreak } from '../../history/member-history.ts';
 import { isHostUnreachable, seesLeader } from '../../sample/access.ts';
 import { isLoopbackUrl } from '../../sample/client-urls.ts';
 import type { Finding } from '../../view/finding.ts';
-import { isStarting } from '../../view/member-state.ts';
-import { isPeerPortWaiting } from '../../view/starting.ts';
+import { isStarting } from '../../view/members/member-state.ts';
+import { isPeerPortWaiting } from '../../view/members/starting.ts';
 import {
   type CauseContext,
   type CauseDefinition,

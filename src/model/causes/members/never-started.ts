@@ -4,7 +4,7 @@ import { isJustAdded } from '../../checks/members/membership.ts';
 import { areAllOnUnstartedHosts } from '../../checks/network/endpoints.ts';
 import { isLearner } from '../../sample/access.ts';
 import type { Finding } from '../../view/finding.ts';
-import { findLeader } from '../../view/members.ts';
+import { findLeader } from '../../view/members/members.ts';
 import { hasNoLeader, listUnavailableVoters } from '../../view/quorum.ts';
 import type { MemberView } from '../../view/view.ts';
 import {

@@ -2,13 +2,13 @@ import { formatDuration } from '../../../util/format.ts';
 import { formatClock } from '../../../util/time.ts';
 import { findCordonConflict, findRebootBlocker } from '../../checks/host/nodes.ts';
 import type { Step } from '../../core/step.ts';
-import { isDownOnLiveHost } from '../../view/failed-boot.ts';
+import { isDownOnLiveHost } from '../../view/nodes/failed-boot.ts';
 import {
   findOpenMaintenance,
   findPlannedReboot,
   formatRebootDowntime,
   formatRebootProgress,
-} from '../../view/reboots.ts';
+} from '../../view/nodes/reboots.ts';
 import type { MemberView } from '../../view/view.ts';
 import type { CauseContext, CauseDefinition, PossibleCause } from '../cause-definition.ts';
 import { getFindings } from '../evidence.ts';

@@ -1,12 +1,12 @@
 import { formatDuration, formatTimes, joinLabels, joinNames } from '../../../util/format.ts';
 import { listRestartRisks } from '../../checks/config/restart-risks.ts';
 import { type Optional, onHost } from '../../core/step.ts';
-import { isDowntime, listEpisodes, type MemberExit } from '../../history/episodes.ts';
-import { findFrequentDisconnects } from '../../history/failed-starts.ts';
-import { findRecentExits } from '../../history/member-exits.ts';
+import { isDowntime, listEpisodes, type MemberExit } from '../../history/episodes/episodes.ts';
+import { findFrequentDisconnects } from '../../history/episodes/failed-starts.ts';
+import { findRecentExits } from '../../history/episodes/member-exits.ts';
 import { findLabelById } from '../../sample/access.ts';
 import { abbreviatePaths } from '../../sample/local-node.ts';
-import { isUnavailable } from '../../view/member-state.ts';
+import { isUnavailable } from '../../view/members/member-state.ts';
 import type { MemberView } from '../../view/view.ts';
 import {
   type CauseContext,

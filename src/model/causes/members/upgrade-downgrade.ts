@@ -1,9 +1,9 @@
 import { joinLabels, plural } from '../../../util/format.ts';
 import { capitalize } from '../../../util/strings.ts';
-import { type Advisory, findUpgradeAdvisory } from '../../checks/config/advisories.ts';
 import { getWorstSeverity } from '../../core/severity.ts';
+import { type Advisory, findUpgradeAdvisory } from '../../releases/advisories.ts';
 import { toMinorVersion } from '../../sample/versions.ts';
-import { isCallable } from '../../view/members.ts';
+import { isCallable } from '../../view/members/members.ts';
 import { findDowngradeTarget, inferVersionDirection } from '../../view/version-direction.ts';
 import type { CauseContext, CauseDefinition, PossibleCause } from '../cause-definition.ts';
 import { getFindings } from '../evidence.ts';

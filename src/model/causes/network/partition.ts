@@ -3,14 +3,14 @@ import { capitalize } from '../../../util/strings.ts';
 import { findBrokenLinks, peerRemedy } from '../../checks/network/peer-disconnected.ts';
 import { buildMtuPingStep } from '../../commands/endpoint.ts';
 import { timings } from '../../core/timings.ts';
-import { getSecondsSinceRestart } from '../../history/episodes.ts';
+import { getSecondsSinceRestart } from '../../history/episodes/episodes.ts';
 import { countActiveLinks } from '../../history/link-evidence.ts';
 import { measureLeaderless, measureMemberStreak } from '../../history/member-history.ts';
 import { formatObservedDuration } from '../../history/streak.ts';
 import { isOnThisHost, seesLeader } from '../../sample/access.ts';
 import type { MemberSample } from '../../sample/sample.ts';
-import { getCurrentState, hasIssue } from '../../view/member-state.ts';
-import { findLeader } from '../../view/members.ts';
+import { getCurrentState, hasIssue } from '../../view/members/member-state.ts';
+import { findLeader } from '../../view/members/members.ts';
 import { hasNoLeader, isVoter } from '../../view/quorum.ts';
 import type { MemberView } from '../../view/view.ts';
 import {

@@ -5,7 +5,7 @@ import { isBreached } from '../../core/severity.ts';
 import { onHost } from '../../core/step.ts';
 import { pickHealthySuccessor } from '../../maintenance/successor.ts';
 import { isOnThisHost } from '../../sample/access.ts';
-import type { PacketLoss } from '../../view/packet-loss.ts';
+import type { PacketLoss } from '../../view/members/packet-loss.ts';
 import { countsTowardsQuorum, getBestCaseMargin } from '../../view/quorum.ts';
 import { adviseSetting, toElectionGoal } from '../../view/settings.ts';
 import type { MemberView } from '../../view/view.ts';

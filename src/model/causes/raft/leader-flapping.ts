@@ -1,10 +1,10 @@
 import { formatDuration, formatInteger, formatTimes } from '../../../util/format.ts';
 import type { CheckId } from '../../core/check-id.ts';
-import { getSecondsSinceRestart, isUnreached, listRecentEpisodes } from '../../history/episodes.ts';
+import { getSecondsSinceRestart, isUnreached, listRecentEpisodes } from '../../history/episodes/episodes.ts';
 import { evaluateQuery } from '../../metrics/evaluate-query.ts';
 import { createMetricContext } from '../../metrics/evaluation.ts';
 import { increase } from '../../metrics/query.ts';
-import { findLeader } from '../../view/members.ts';
+import { findLeader } from '../../view/members/members.ts';
 import { adviseSetting, toElectionGoal } from '../../view/settings.ts';
 import type { MemberView } from '../../view/view.ts';
 import type { CauseContext, CauseDefinition } from '../cause-definition.ts';

@@ -9,8 +9,8 @@ import { snapshotFailures } from '../../metrics/failure-counters.ts';
 import { isLearner } from '../../sample/access.ts';
 import { getFreeDiskBytes } from '../../sample/host-sample.ts';
 import { sumSeries } from '../../sample/series-index.ts';
-import { isStarting } from '../../view/member-state.ts';
-import { findLeader } from '../../view/members.ts';
+import { isStarting } from '../../view/members/member-state.ts';
+import { findLeader } from '../../view/members/members.ts';
 import { listUnavailableVoters } from '../../view/quorum.ts';
 import type { MemberView } from '../../view/view.ts';
 import {

@@ -5,7 +5,7 @@ import { measureMemberStreak } from '../../history/member-history.ts';
 import { formatObservedDuration } from '../../history/streak.ts';
 import { areOtherHostsSilent } from '../../sample/absence.ts';
 import { hasResponded, isLearner, isLostByPeers, isOnThisHost } from '../../sample/access.ts';
-import { getCurrentState } from '../../view/member-state.ts';
+import { getCurrentState } from '../../view/members/member-state.ts';
 import { isVoter } from '../../view/quorum.ts';
 import type { MemberView } from '../../view/view.ts';
 import {

@@ -7,9 +7,9 @@ import { getPageSpan, sumIncrease } from '../../history/page-span.ts';
 import { formatObservedDuration } from '../../history/streak.ts';
 import { createMetricContext, evaluateCounter } from '../../metrics/evaluation.ts';
 import { countVoters, seesLeader } from '../../sample/access.ts';
-import { isRespondingToLeader } from '../../view/leader-contact.ts';
-import { hasIssue } from '../../view/member-state.ts';
-import { findLeader } from '../../view/members.ts';
+import { isRespondingToLeader } from '../../view/members/leader-contact.ts';
+import { hasIssue } from '../../view/members/member-state.ts';
+import { findLeader } from '../../view/members/members.ts';
 import type { MemberView } from '../../view/view.ts';
 import {
   type CauseContext,

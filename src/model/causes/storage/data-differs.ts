@@ -1,7 +1,7 @@
 import { formatInteger, joinLabels } from '../../../util/format.ts';
 import { prefixStep } from '../../core/step.ts';
 import { getDisarmCorruptArgs, isAlarmActive } from '../../view/alarms.ts';
-import { hasIssue } from '../../view/member-state.ts';
+import { hasIssue } from '../../view/members/member-state.ts';
 import type { CauseContext, CauseDefinition, PossibleCause } from '../cause-definition.ts';
 import { getFindings, getSoleMember } from '../evidence.ts';
 

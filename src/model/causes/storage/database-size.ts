@@ -8,7 +8,7 @@ import { getDataGrowth, maxImminentSeconds } from '../../metrics/growth.ts';
 import { formatAlarm, isAlarmActive, listAlarmsExceptNospace } from '../../view/alarms.ts';
 import { canBeDefragmenting, describeDefragDuration } from '../../view/defrag-estimate.ts';
 import type { Finding } from '../../view/finding.ts';
-import { isCallable } from '../../view/members.ts';
+import { isCallable } from '../../view/members/members.ts';
 import { countToleratedFailures, listUnavailableVoters } from '../../view/quorum.ts';
 import { findQuotaMismatch, hasFailedRescue, isBeyondRescue, isFilledByKeys, suggestQuota } from '../../view/quota.ts';
 import { adviseSetting, toQuotaGoal } from '../../view/settings.ts';

@@ -2,7 +2,7 @@ import { formatDuration, formatSeconds, formatTimes, plural } from '../../../uti
 import { formatClock } from '../../../util/time.ts';
 import { describeStalls, describeUptime, listEarlierFailures } from '../../checks/members/past-failures.ts';
 import { onHost } from '../../core/step.ts';
-import { findOngoingEpisode } from '../../history/episodes.ts';
+import { findOngoingEpisode } from '../../history/episodes/episodes.ts';
 import { countStalls, dateLastStall } from '../../history/stalls.ts';
 import { lookBackSeconds } from '../../sample/past-sample.ts';
 import { sumSeries } from '../../sample/series-index.ts';

@@ -10,7 +10,7 @@ import { metricRegistry } from '../../metrics/registry.ts';
 import { findBreachedLevel } from '../../metrics/thresholds.ts';
 import type { Confidence } from '../../view/cause.ts';
 import type { Finding } from '../../view/finding.ts';
-import { getCurrentState } from '../../view/member-state.ts';
+import { getCurrentState } from '../../view/members/member-state.ts';
 import { isVoter, listMissingVoters, listOtherAvailableVoters } from '../../view/quorum.ts';
 import type { MemberView } from '../../view/view.ts';
 import {

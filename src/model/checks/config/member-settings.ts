@@ -2,7 +2,7 @@ import { formatBytes, joinLabels } from '../../../util/format.ts';
 import { capitalize, joinFirstFew } from '../../../util/strings.ts';
 import { inEtcdArg } from '../../core/step.ts';
 import type { Facts } from '../../view/facts.ts';
-import { findDifferences } from '../../view/member-differences.ts';
+import { findDifferences } from '../../view/members/member-differences.ts';
 import { findQuotaMismatch } from '../../view/quota.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type Check, isSubjectDown, listMissingMetrics, listUnmeasured } from '../check.ts';

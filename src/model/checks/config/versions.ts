@@ -1,8 +1,13 @@
+import {
+  findAdvisories,
+  findUpgradeAdvisory,
+  isNewerThanAdvisories,
+  lastAdvisoryReview,
+} from '../../releases/advisories.ts';
+import { evaluateConditions } from '../../releases/conditions.ts';
 import { compareVersions, countMinorsApart, toMinorVersion } from '../../sample/versions.ts';
 import { findDowngradeTarget, inferVersionDirection, type VersionDirection } from '../../view/version-direction.ts';
 import { type Check, listUnmeasured } from '../check.ts';
-import { findAdvisories, findUpgradeAdvisory, isNewerThanAdvisories, lastAdvisoryReview } from './advisories.ts';
-import { evaluateConditions } from './conditions.ts';
 
 /** `wideSkewRemedy` applies if the members are more than one minor release apart. */
 type SkewMessages = Readonly<Record<'text' | 'remedy' | 'wideSkewRemedy', string>>;

@@ -4,8 +4,7 @@ import { timings } from '../../core/timings.ts';
 import { isLearner } from '../../sample/access.ts';
 import { isNamedAfterNode, type MemberlessNode, maxScannedNodes } from '../../sample/kubernetes-sample.ts';
 import type { Facts } from '../../view/facts.ts';
-import { hasIssue, isUnavailable } from '../../view/member-state.ts';
-import { listUnavailableVoters } from '../../view/quorum.ts';
+import { hasIssue, isUnavailable } from '../../view/members/member-state.ts';
 import {
   findOpenMaintenance,
   findPlannedReboot,
@@ -15,7 +14,8 @@ import {
   listCordonedVoters,
   listPastReboots,
   measureRebootSeconds,
-} from '../../view/reboots.ts';
+} from '../../view/nodes/reboots.ts';
+import { listUnavailableVoters } from '../../view/quorum.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type Check, markUnmeasured } from '../check.ts';
 

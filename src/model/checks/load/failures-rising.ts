@@ -1,5 +1,5 @@
 import { formatDuration, formatInteger } from '../../../util/format.ts';
-import { getSecondsSinceRestart } from '../../history/episodes.ts';
+import { getSecondsSinceRestart } from '../../history/episodes/episodes.ts';
 import type { Moment } from '../../history/moment.ts';
 import { getPageSpan, getPageSpanBetween, rankIncreases, sumIncrease } from '../../history/page-span.ts';
 import { findLastStreak } from '../../history/streak.ts';

@@ -1,12 +1,12 @@
 import { formatDuration, joinNames, plural } from '../../../util/format.ts';
 import { sum } from '../../../util/math.ts';
 import { timings } from '../../core/timings.ts';
+import { getClockOffsetMs } from '../../history/episodes/process-start.ts';
 import type { Moment } from '../../history/moment.ts';
-import { getClockOffsetMs } from '../../history/process-start.ts';
 import { findLastWritesChange, getWritesState } from '../../history/write-availability.ts';
 import type { ClusterSample } from '../../sample/sample.ts';
 import type { Facts } from '../../view/facts.ts';
-import { describeShortfall, isOverdue } from '../../view/node-return.ts';
+import { describeShortfall, isOverdue } from '../../view/nodes/node-return.ts';
 import { isVoter } from '../../view/quorum.ts';
 import { getMaxRevision } from '../../view/revision.ts';
 import type { MemberView } from '../../view/view.ts';

@@ -4,6 +4,7 @@ import { type RequestErrorId, requestErrors } from '../../core/etcd-errors.ts';
 import type { Moment } from '../../history/moment.ts';
 import { getPageSpan, getPageSpanBetween, type PageSpan, sumIncrease } from '../../history/page-span.ts';
 import { findLastStreak } from '../../history/streak.ts';
+import { evaluateConditions } from '../../releases/conditions.ts';
 import {
   handledCallsFamily,
   listPossibleErrors,
@@ -15,7 +16,6 @@ import { sumSeries } from '../../sample/series-index.ts';
 import type { Facts } from '../../view/facts.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type Check, listUnmeasured, noMetricsReason } from '../check.ts';
-import { evaluateConditions } from '../config/conditions.ts';
 
 /** Reports requests that etcd repeatedly rejects because of a client error. */
 export const requestsRefusedCheck: Check = {

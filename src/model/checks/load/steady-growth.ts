@@ -1,11 +1,11 @@
 import { formatDuration, formatValue } from '../../../util/format.ts';
-import { getSecondsSinceRestart } from '../../history/episodes.ts';
+import { getSecondsSinceRestart } from '../../history/episodes/episodes.ts';
 import type { Moment } from '../../history/moment.ts';
 import { getReadingColumn } from '../../metrics/read-metric.ts';
 import type { LeakRule } from '../../metrics/registry/entry.ts';
 import { type MetricId, metricIds, metricRegistry } from '../../metrics/registry.ts';
 import { isSteadyRise, measureEarlierWalRate, measureRateSinceStart, measureRise } from '../../metrics/steady-rise.ts';
-import { findOutlierBaseline } from '../../view/member-differences.ts';
+import { findOutlierBaseline } from '../../view/members/member-differences.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type Check, lacksMetrics, listMissingMetrics, markUnmeasured } from '../check.ts';
 

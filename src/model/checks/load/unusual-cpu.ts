@@ -3,7 +3,7 @@ import type { Moment } from '../../history/moment.ts';
 import { getPageSpan, type PageSpan, rankIncreases, sumIncrease } from '../../history/page-span.ts';
 import { handledCallsFamily } from '../../sample/client-errors.ts';
 import type { Facts } from '../../view/facts.ts';
-import { outlierFactor } from '../../view/member-differences.ts';
+import { outlierFactor } from '../../view/members/member-differences.ts';
 import type { MemberView } from '../../view/view.ts';
 import type { Check } from '../check.ts';
 /** Reports high CPU use that a gRPC method explains. Reads and writes have their own checks. */

@@ -1,7 +1,7 @@
 import { formatDuration } from '../../../util/format.ts';
 import { unknownReasons } from '../../core/reading.ts';
 import { timings } from '../../core/timings.ts';
-import { findLastRestart, getSecondsSinceRestart } from '../../history/episodes.ts';
+import { findLastRestart, getSecondsSinceRestart } from '../../history/episodes/episodes.ts';
 import { findLastScrape, isJoining } from '../../history/member-history.ts';
 import type { Moment } from '../../history/moment.ts';
 import {
@@ -13,8 +13,8 @@ import {
   summarizeMetricsError,
 } from '../../sample/access.ts';
 import type { Facts } from '../../view/facts.ts';
-import { explainHang } from '../../view/health.ts';
-import { getCurrentState, hasIssue, isStarting, isUnavailable } from '../../view/member-state.ts';
+import { explainHang } from '../../view/members/health.ts';
+import { getCurrentState, hasIssue, isStarting, isUnavailable } from '../../view/members/member-state.ts';
 import type { MemberView } from '../../view/view.ts';
 import {
   type Check,

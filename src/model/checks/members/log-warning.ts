@@ -1,11 +1,11 @@
 import { isLoopback } from '../../../util/address.ts';
 import { formatDuration, formatTimes } from '../../../util/format.ts';
 import { timings } from '../../core/timings.ts';
-import { listEpisodes } from '../../history/episodes.ts';
+import { listEpisodes } from '../../history/episodes/episodes.ts';
 import type { Moment } from '../../history/moment.ts';
 import type { LoggedWarning, WarningFinding } from '../../sample/log-sample.ts';
 import type { Facts } from '../../view/facts.ts';
-import { isUnavailable } from '../../view/member-state.ts';
+import { isUnavailable } from '../../view/members/member-state.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type Check, isSubjectDown, markUnmeasured } from '../check.ts';
 

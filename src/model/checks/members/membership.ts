@@ -7,7 +7,7 @@ import { getPageSpan, sumIncrease } from '../../history/page-span.ts';
 import { findBreachedLevel } from '../../metrics/thresholds.ts';
 import { isLearner } from '../../sample/access.ts';
 import type { Facts } from '../../view/facts.ts';
-import { findLeader } from '../../view/members.ts';
+import { findLeader } from '../../view/members/members.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type Check, type CheckContext, isSubjectDown, listUnmeasured, sharedRemedies } from '../check.ts';
 import { isInForeignCluster } from './foreign-clusters.ts';

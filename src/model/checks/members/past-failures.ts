@@ -8,7 +8,7 @@ import {
   getEpisodeSeconds,
   isLasting,
   listRecentEpisodes,
-} from '../../history/episodes.ts';
+} from '../../history/episodes/episodes.ts';
 import type { Moment } from '../../history/moment.ts';
 import type { NodeMaintenance } from '../../history/node-maintenance.ts';
 import { countStalls, diskFamilies, minStallSeconds, type Stalls } from '../../history/stalls.ts';

@@ -1,6 +1,6 @@
-import { countEpisodes, findEpisodeSeries } from '../../history/episode-series.ts';
-import { formatRestartCount } from '../../history/episodes.ts';
-import { findRecentExits } from '../../history/member-exits.ts';
+import { countEpisodes, findEpisodeSeries } from '../../history/episodes/episode-series.ts';
+import { formatRestartCount } from '../../history/episodes/episodes.ts';
+import { findRecentExits } from '../../history/episodes/member-exits.ts';
 import type { Moment } from '../../history/moment.ts';
 import { type Check, sharedRemedies } from '../check.ts';
 

@@ -1,7 +1,7 @@
 import { getOrCreate } from '../../../util/collections.ts';
 import { formatPerSecond, joinLabelsWithCommas } from '../../../util/format.ts';
 import { timings } from '../../core/timings.ts';
-import { isDowntime, listRecentEpisodes } from '../../history/episodes.ts';
+import { isDowntime, listRecentEpisodes } from '../../history/episodes/episodes.ts';
 import { hadReconnected } from '../../history/link-evidence.ts';
 import type { Moment } from '../../history/moment.ts';
 import { evaluateQuery } from '../../metrics/evaluate-query.ts';
@@ -12,7 +12,7 @@ import { findBreachedLevel } from '../../metrics/thresholds.ts';
 import type { MemberSample } from '../../sample/sample.ts';
 import { sumSeries } from '../../sample/series-index.ts';
 import type { Facts } from '../../view/facts.ts';
-import { getCurrentState } from '../../view/member-state.ts';
+import { getCurrentState } from '../../view/members/member-state.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type Check, type CheckContext, type CheckFinding, lacksMetrics, listMissingMetrics } from '../check.ts';
 import { checkUnlistedPeers } from './unlisted-peers.ts';

@@ -4,7 +4,7 @@ import type { Moment } from '../../history/moment.ts';
 import { findLabelById } from '../../sample/access.ts';
 import type { MemberSample } from '../../sample/sample.ts';
 import { sumSeries } from '../../sample/series-index.ts';
-import { isCallable } from '../../view/members.ts';
+import { isCallable } from '../../view/members/members.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type Check, type CheckFinding, markUnmeasured } from '../check.ts';
 

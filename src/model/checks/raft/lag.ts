@@ -2,7 +2,7 @@ import { formatCount } from '../../../util/format.ts';
 import { formatObservedDuration } from '../../history/streak.ts';
 import { isLearner, seesLeader } from '../../sample/access.ts';
 import type { Facts } from '../../view/facts.ts';
-import { hasIssue, isUnavailable } from '../../view/member-state.ts';
+import { hasIssue, isUnavailable } from '../../view/members/member-state.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type Check, lacksReading, listMissingReadings, sharedRemedies, toBreach } from '../check.ts';
 import { describeIncomingSnapshot } from '../storage/in-flight.ts';

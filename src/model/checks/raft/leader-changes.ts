@@ -1,8 +1,8 @@
 import { formatDuration, formatTimes, plural } from '../../../util/format.ts';
 import { inEtcdArg } from '../../core/step.ts';
 import { findStableSince } from '../../history/past/elections.ts';
-import { minLeaderLosses } from '../../view/leader-contact.ts';
 import { countLeaderChanges, leaderChangeThreshold, measureStableSeconds } from '../../view/leadership.ts';
+import { minLeaderLosses } from '../../view/members/leader-contact.ts';
 import {
   type Check,
   type CheckContext,

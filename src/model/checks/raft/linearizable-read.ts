@@ -2,9 +2,9 @@ import { formatSeconds } from '../../../util/format.ts';
 import { confirmReadDelay, measureReadDelay } from '../../history/read-delay.ts';
 import { findBreachedLevel } from '../../metrics/thresholds.ts';
 import type { Facts } from '../../view/facts.ts';
-import { listSharedWaits } from '../../view/member-reads.ts';
-import { isUnavailable } from '../../view/member-state.ts';
-import { findLeader } from '../../view/members.ts';
+import { listSharedWaits } from '../../view/members/member-reads.ts';
+import { isUnavailable } from '../../view/members/member-state.ts';
+import { findLeader } from '../../view/members/members.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type Check, type CheckContext, type CheckFinding, listMissingReadings } from '../check.ts';
 

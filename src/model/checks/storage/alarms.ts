@@ -1,11 +1,11 @@
 import type { CheckId } from '../../core/check-id.ts';
 import type { ProblemTraits } from '../../core/traits.ts';
+import { affectsVersion, type KnownBug } from '../../releases/bug.ts';
 import { getAlarmName } from '../../sample/alarms.ts';
 import { compareVersions } from '../../sample/versions.ts';
 import type { Facts } from '../../view/facts.ts';
 import type { Alarm } from '../../view/view.ts';
 import { type Check, sharedRemedies } from '../check.ts';
-import { affectsVersion, type KnownBug } from '../config/bug.ts';
 
 type AlarmDefinition = ProblemTraits &
   Pick<Check, 'runbook' | 'alertText' | 'alertRemedy'> &

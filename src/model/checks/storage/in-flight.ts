@@ -1,6 +1,6 @@
 import { sumSeries } from '../../sample/series-index.ts';
-import { findSnapshotPhase } from '../../view/derive-member-state.ts';
-import { hasIssue } from '../../view/member-state.ts';
+import { findSnapshotPhase } from '../../view/members/derive-member-state.ts';
+import { hasIssue } from '../../view/members/member-state.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type Check, listMissingMetrics, sharedRemedies } from '../check.ts';
 

@@ -2,7 +2,7 @@ import { timings } from '../../core/timings.ts';
 import type { AbsenceKind } from '../../sample/absence.ts';
 import type { LogEvent } from '../../sample/past-sample.ts';
 import type { MemberSample } from '../../sample/sample.ts';
-import { getLocalStartTime } from '../process-start.ts';
+import { getLocalStartTime } from '../episodes/process-start.ts';
 import type { LeaderlessSpan, PastEvidence, PastSource } from './evidence.ts';
 import type { PastStart } from './restarts.ts';
 import { measureOverlapMs, type WallSpan } from './wal-clock.ts';

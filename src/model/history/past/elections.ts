@@ -4,7 +4,7 @@ import type { LogEvent } from '../../sample/past-sample.ts';
 import { findHighestStatus, findReportedLeader } from '../../sample/raft-status.ts';
 import type { ClusterSample } from '../../sample/sample.ts';
 import { sumSeries } from '../../sample/series-index.ts';
-import { getLocalStartTime } from '../process-start.ts';
+import { getLocalStartTime } from '../episodes/process-start.ts';
 import type { PastEvidence, PastSource } from './evidence.ts';
 import { walClockErrorMs } from './wal-clock.ts';
 

@@ -1,7 +1,7 @@
 import type { PastSample } from '../../sample/past-sample.ts';
 import type { MemberSample } from '../../sample/sample.ts';
 import { sumSeries } from '../../sample/series-index.ts';
-import { getLocalStartTime, getProcessAge } from '../process-start.ts';
+import { getLocalStartTime, getProcessAge } from '../episodes/process-start.ts';
 import type { PastEvidence, PastSource } from './evidence.ts';
 import { walClockErrorMs } from './wal-clock.ts';
 

@@ -1,8 +1,8 @@
-import type { ClusterConditions } from '../../checks/config/conditions.ts';
-import type { RejectedValue } from '../../checks/config/rejected-values.ts';
 import type { Commands } from '../../commands/commands.ts';
 import type { DistributionId } from '../../commands/distributions.ts';
 import type { Caveat, Refusal } from '../../core/gate-result.ts';
+import type { ClusterConditions } from '../../releases/conditions.ts';
+import type { RejectedValue } from '../../releases/rejected-values.ts';
 import type { ForcedStart, SettingKind, SettingOrigin } from '../../sample/next-start.ts';
 import type { Facts } from '../../view/facts.ts';
 

@@ -1,13 +1,8 @@
 import { joinLabels, joinNames } from '../../../util/format.ts';
-import {
-  findFlagReplacement,
-  getSettingEffect,
-  isFlagAccepted,
-  versionedFlags,
-} from '../../checks/config/etcd-flags.ts';
-import { getDistributionUpgrade } from '../../checks/config/upgrade-facts.ts';
 import { getDistributionProfile } from '../../commands/distributions.ts';
 import { gateResults } from '../../core/gate-result.ts';
+import { findFlagReplacement, getSettingEffect, isFlagAccepted, versionedFlags } from '../../releases/etcd-flags.ts';
+import { getDistributionUpgrade } from '../../releases/upgrade-facts.ts';
 import { type SettingKind, toVariableName } from '../../sample/next-start.ts';
 import { liveCheckRemedy, type UpgradeContext, type UpgradeMember, type UpgradeRule } from './context.ts';
 

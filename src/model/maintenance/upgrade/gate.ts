@@ -1,9 +1,9 @@
-import { findLatestPatch } from '../../checks/config/advisories.ts';
-import { evaluateConditions } from '../../checks/config/conditions.ts';
 import { createCommands } from '../../commands/commands.ts';
 import type { DistributionId } from '../../commands/distributions.ts';
 import type { ConnectionSettings } from '../../commands/etcdctl.ts';
 import { isPresent } from '../../core/step.ts';
+import { findLatestPatch } from '../../releases/advisories.ts';
+import { evaluateConditions } from '../../releases/conditions.ts';
 import { compareVersions, toMinorVersion } from '../../sample/versions.ts';
 import type { Facts } from '../../view/facts.ts';
 import type { UpgradeContext, UpgradeEvidence } from './context.ts';

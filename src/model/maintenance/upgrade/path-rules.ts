@@ -1,16 +1,16 @@
 import { joinLabels, plural } from '../../../util/format.ts';
+import { getDistributionProfile } from '../../commands/distributions.ts';
+import { gateResults } from '../../core/gate-result.ts';
+import type { Step } from '../../core/step.ts';
 import {
   findAdvisories,
   findLatestPatch,
   isNewerThanAdvisories,
   lastAdvisoryReview,
-} from '../../checks/config/advisories.ts';
-import { findUpgradeGuide, getDistributionUpgrade } from '../../checks/config/upgrade-facts.ts';
-import { getDistributionProfile } from '../../commands/distributions.ts';
-import { gateResults } from '../../core/gate-result.ts';
-import type { Step } from '../../core/step.ts';
+} from '../../releases/advisories.ts';
+import { findUpgradeGuide, getDistributionUpgrade } from '../../releases/upgrade-facts.ts';
 import { compareVersions, countMinorsApart, toMinorVersion } from '../../sample/versions.ts';
-import { explainOutOfReach, listOutOfReach } from '../../view/members.ts';
+import { explainOutOfReach, listOutOfReach } from '../../view/members/members.ts';
 import { findDowngradeTarget } from '../../view/version-direction.ts';
 import type { UpgradeContext, UpgradeRule } from './context.ts';
 

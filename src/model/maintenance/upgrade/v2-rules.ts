@@ -1,8 +1,8 @@
 import { joinLabels } from '../../../util/format.ts';
-import { isFlagAccepted } from '../../checks/config/etcd-flags.ts';
-import { getDefaultSnapshotCount, v2Releases } from '../../checks/config/upgrade-facts.ts';
 import { gateResults } from '../../core/gate-result.ts';
 import { inEtcdArg } from '../../core/step.ts';
+import { isFlagAccepted } from '../../releases/etcd-flags.ts';
+import { getDefaultSnapshotCount, v2Releases } from '../../releases/upgrade-facts.ts';
 import { compareVersions } from '../../sample/versions.ts';
 import {
   liveCheckRemedy,

@@ -1,6 +1,6 @@
 import type { Reading } from '../../core/reading.ts';
+import { getLocalStartTime } from '../../history/episodes/process-start.ts';
 import type { Moment } from '../../history/moment.ts';
-import { getLocalStartTime } from '../../history/process-start.ts';
 import type { MemberSample } from '../../sample/sample.ts';
 import { readTotalRoundTrip, type TotalRoundTrip } from '../first-round-trip.ts';
 import { metricRegistry } from '../registry.ts';

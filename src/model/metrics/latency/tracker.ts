@@ -1,8 +1,8 @@
 import { dropOldestEntries, getOrCreate } from '../../../util/collections.ts';
 import { timings } from '../../core/timings.ts';
+import { getProcessAge } from '../../history/episodes/process-start.ts';
 import type { Moment } from '../../history/moment.ts';
 import { type PageSpan, sumIncrease } from '../../history/page-span.ts';
-import { getProcessAge } from '../../history/process-start.ts';
 import { followsSlowScrapes, followsStarvation } from '../../history/stalls.ts';
 import { isLearner } from '../../sample/access.ts';
 import type { MemberSample, MetricsSample } from '../../sample/sample.ts';

@@ -1,7 +1,7 @@
 import { findCurrentRollback } from '../../checks/storage/rollback.ts';
-import { shiftTimes } from '../../history/elapsed-time.ts';
 import type { Moment } from '../../history/moment.ts';
 import type { Rollback } from '../../history/rollback.ts';
+import { shiftTimes } from '../../history/store/elapsed-time.ts';
 import { listActiveAlarms } from '../../sample/alarms.ts';
 import { findLeaderSample } from '../../sample/raft-status.ts';
 import { getMaxRevision } from '../../view/revision.ts';

@@ -1,7 +1,7 @@
-import { shiftTimes } from '../../history/elapsed-time.ts';
-import { findLastRestart, findOngoingEpisode, isDowntime } from '../../history/episodes.ts';
+import { findLastRestart, findOngoingEpisode, isDowntime } from '../../history/episodes/episodes.ts';
+import { getScrapeTime, hasRestartedBetween } from '../../history/episodes/process-start.ts';
 import type { Moment } from '../../history/moment.ts';
-import { getScrapeTime, hasRestartedBetween } from '../../history/process-start.ts';
+import { shiftTimes } from '../../history/store/elapsed-time.ts';
 import { evaluateQuery } from '../../metrics/evaluate-query.ts';
 import { listSubqueries } from '../../metrics/query.ts';
 import { type MetricId, metricRegistry } from '../../metrics/registry.ts';

@@ -2,10 +2,16 @@ import { getOrCreate } from '../../../util/collections.ts';
 import { trimPeriod } from '../../core/message.ts';
 import { compareSeverity } from '../../core/severity.ts';
 import { isPresent } from '../../core/step.ts';
-import { shiftTimes } from '../../history/elapsed-time.ts';
-import type { Episode } from '../../history/episodes.ts';
-import { findLastRestart, formatRestartCount, isDowntime, isUnreached, listEpisodes } from '../../history/episodes.ts';
+import type { Episode } from '../../history/episodes/episodes.ts';
+import {
+  findLastRestart,
+  formatRestartCount,
+  isDowntime,
+  isUnreached,
+  listEpisodes,
+} from '../../history/episodes/episodes.ts';
 import type { Moment } from '../../history/moment.ts';
+import { shiftTimes } from '../../history/store/elapsed-time.ts';
 import { getUniqueLabel } from '../../sample/access.ts';
 import type { Diagnosis } from '../../summary/diagnosis.ts';
 import { getDiagnosis } from '../../summary/diagnosis.ts';

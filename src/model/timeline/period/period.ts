@@ -1,7 +1,7 @@
 import { getOrCreate } from '../../../util/collections.ts';
-import { shiftTimes } from '../../history/elapsed-time.ts';
 import type { Moment } from '../../history/moment.ts';
 import type { NodeMaintenance } from '../../history/node-maintenance.ts';
+import { shiftTimes } from '../../history/store/elapsed-time.ts';
 import { getWritesState } from '../../history/write-availability.ts';
 import { findReportedLeader } from '../../sample/raft-status.ts';
 import type { StateColor } from '../../summary/state-definition.ts';

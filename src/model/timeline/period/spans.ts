@@ -1,5 +1,5 @@
-import { shiftTimes } from '../../history/elapsed-time.ts';
 import type { Moment } from '../../history/moment.ts';
+import { shiftTimes } from '../../history/store/elapsed-time.ts';
 
 /** An interval in wall-clock ms, from the first sample that meets a condition to the first that does not. */
 export type TimeSpan = {
