@@ -189,6 +189,7 @@ describe('modules', () => {
 
   test.each([
     ['src/model/sample/a.ts', "import type { X } from '../view/b.ts';"],
+    ['src/model/maintenance/a.ts', "import { x } from '../checks/b.ts';"],
     ['src/model/checks/a.ts', "import { x } from '../causes/b.ts';"],
     ['src/model/metrics/registry/a.ts', "import { x } from '../../view/b.ts';"],
     ['src/model/alerts/a.ts', "import { x } from '../monitor.ts';"],

@@ -78,8 +78,6 @@ export type SharedCheckContext = Omit<CheckContext, 'thresholds'>;
 export const toMemberSubject = ({ id, label }: Pick<MemberView, 'id' | 'label'>) =>
   ({ subjectType: 'member', subject: id, subjectName: label }) as const;
 
-export const clusterSubject = { subjectType: 'cluster', subject: 'cluster', subjectName: 'cluster' } as const;
-
 /** Returns undefined unless the reading exceeds a threshold. */
 export function toBreach({ value, level }: Reading, levels: Levels | undefined) {
   if (value === undefined || !isBreached(level)) return undefined;

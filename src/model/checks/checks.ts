@@ -5,7 +5,7 @@ import { type MetricId, metricIds, metricRegistry } from '../metrics/registry.ts
 import type { Check } from './check.ts';
 import { largeQuotaCheck, manyWatchersCheck } from './config/known-limits.ts';
 import { electionTimeoutCheck, forceNewClusterCheck, memberDiffersCheck } from './config/member-settings.ts';
-import { restartRiskCheck } from './config/restart-risks.ts';
+import { restartRiskCheck } from './config/restart-risk.ts';
 import { settingsDriftCheck } from './config/settings-drift.ts';
 import { downgradeEnabledCheck, versionAdvisoryCheck, versionSkewCheck } from './config/versions.ts';
 import { clockSkewCheck } from './host/clock-skew.ts';

@@ -3,13 +3,8 @@ import { sortBySeverity } from '../core/severity.ts';
 import type { Thresholds } from '../metrics/thresholds.ts';
 import type { Facts } from '../view/facts.ts';
 import type { Finding, UnmeasuredCheck } from '../view/finding.ts';
-import {
-  type CheckContext,
-  clusterSubject,
-  getDefaultUnmeasured,
-  type SharedCheckContext,
-  toMemberSubject,
-} from './check.ts';
+import { clusterSubject } from '../view/finding.ts';
+import { type CheckContext, getDefaultUnmeasured, type SharedCheckContext, toMemberSubject } from './check.ts';
 import { isSuperseded, listChecks } from './custom-thresholds.ts';
 
 /** The enabled checks with their thresholds. All entries have the same shape, which keeps the loop monomorphic. */

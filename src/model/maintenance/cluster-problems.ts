@@ -11,7 +11,7 @@ import { noEtcdAdvice, noEtcdText } from '../view/failed-discovery.ts';
 import { awaitsWitness, hasIssue } from '../view/members/member-state.ts';
 import { describeUnqueriedVoters, isVoter, listUnqueriedVoters } from '../view/quorum.ts';
 import type { Alarm, MemberView } from '../view/view.ts';
-import { listForcedMembers } from './forced-cluster.ts';
+import { listForcedMembers } from './forced-start.ts';
 import { describeLock, findActiveLock, grantLockPermission, lockPermission } from './lock.ts';
 import { listPartitionedPairs } from './peer-links.ts';
 import { findVoterProblem } from './voter-problems.ts';

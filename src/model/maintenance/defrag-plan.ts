@@ -1,4 +1,3 @@
-import { isFragmented } from '../checks/storage/database-size.ts';
 import { isOutOfReach } from '../sample/access.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 
@@ -88,3 +87,9 @@ function listWarnings(view: ClusterView, steps: readonly DefragStep[]): readonly
   }
   return warnings;
 }
+
+/** From etcdDatabaseHighFragmentationRatio in the etcd mixin. */
+export const fragmentationThresholds = { inUseRatio: 0.5, inUseBytes: 100 * 1024 * 1024 } as const;
+
+export const isFragmented = (inUseRatio: number, inUseBytes: number): boolean =>
+  inUseRatio < fragmentationThresholds.inUseRatio && inUseBytes > fragmentationThresholds.inUseBytes;

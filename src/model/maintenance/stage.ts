@@ -1,7 +1,6 @@
 import { formatDuration, formatInteger, joinLabels, joinNames, plural } from '../../util/format.ts';
 import { capitalize } from '../../util/strings.ts';
 import { formatClock, hourMs } from '../../util/time.ts';
-import { findCordonConflict, listPlannedAbsences } from '../checks/host/nodes.ts';
 import { isPresent } from '../core/step.ts';
 import { getDowntimeSeconds, isRebootInDoubt, isStillDown, type NodeMaintenance } from '../history/node-maintenance.ts';
 import { hasResponded, isReconnecting } from '../sample/access.ts';
@@ -19,6 +18,7 @@ import {
 import { listMissingVoters } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { type DrainAssessment, getDrain } from './can-drain.ts';
+import { findCordonConflict, listPlannedAbsences } from './cordons.ts';
 import {
   describeNotRestarted,
   describeWork,

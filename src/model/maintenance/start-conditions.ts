@@ -1,10 +1,10 @@
 import { joinLabels, joinNames, plural } from '../../util/format.ts';
-import { explainUnreadLaunch, restartRules } from '../checks/config/restart-risks.ts';
 import { type Caveat, type GateResult, gateResults, type Refusal } from '../core/gate-result.ts';
 import { isPresent } from '../core/step.ts';
 import type { Facts } from '../view/facts.ts';
 import type { MemberView } from '../view/view.ts';
 import { type ConditionRules, type DrainContext, markUnchecked } from './condition.ts';
+import { explainUnreadLaunch, restartRules } from './restart-risks.ts';
 
 const { proof, routineProof, pending } = gateResults;
 

@@ -1,6 +1,5 @@
 import { plural } from '../../util/format.ts';
 import { capitalize } from '../../util/strings.ts';
-import { clusterSubject } from '../checks/check.ts';
 import { type DistributionId, getDistributionProfile } from '../commands/distributions.ts';
 import { findAdvisories, findLatestPatch, isNewerThanAdvisories, lastAdvisoryReview } from '../releases/advisories.ts';
 import { findAffectedRange, formatKnownBug, type KnownBug } from '../releases/bug.ts';
@@ -16,6 +15,7 @@ import { type BugCategory, findKnownBugs, oldestSupportedVersion } from '../rele
 import { findUpgradeGuide, getDistributionUpgrade, type UpgradeGuide } from '../releases/upgrade-facts.ts';
 import { compareVersions, toMinorVersion } from '../sample/versions.ts';
 import type { Finding } from '../view/finding.ts';
+import { clusterSubject } from '../view/finding.ts';
 import { findDowngradeTarget } from '../view/version-direction.ts';
 import type { ClusterView } from '../view/view.ts';
 

@@ -3,12 +3,12 @@ import { capitalize } from '../../util/strings.ts';
 import { findCause, findCauseDefinition, formatCauseTitle, isRestatedBy } from '../causes/causes.ts';
 import { compareRanks, type Rank, rankCause } from '../causes/ranking.ts';
 import { findCheck } from '../checks/custom-thresholds.ts';
-import { listPlannedAbsences } from '../checks/host/nodes.ts';
 import { type CheckId, getThresholdMetric, isThresholdId } from '../core/check-id.ts';
 import type { DiagnosticId } from '../core/diagnostic.ts';
 import { trimPeriod } from '../core/message.ts';
 import { isPresent } from '../core/step.ts';
 import type { ClusterStateId, ProblemTraits } from '../core/traits.ts';
+import { listPlannedAbsences } from '../maintenance/cordons.ts';
 import type { AnyMetricId } from '../metrics/custom-metrics.ts';
 import { isSymptom } from '../view/after-effects.ts';
 import {

@@ -115,3 +115,5 @@ export type EventEntry = {
 };
 
 export type NodeStep = 'cordoned' | 'drained' | 'down' | 'returned' | 'back' | 'uncordoned';
+
+export const clusterSubject = { subjectType: 'cluster', subject: 'cluster', subjectName: 'cluster' } as const;

@@ -1,7 +1,7 @@
 import { getDistributionProfile } from '../../model/commands/distributions.ts';
 import { appendEtcdocFlags } from '../../model/commands/etcdctl.ts';
 import { isPresent, type Optional } from '../../model/core/step.ts';
-import { listForcedMembers } from '../../model/maintenance/forced-cluster.ts';
+import { listForcedMembers } from '../../model/maintenance/forced-start.ts';
 import { getMemberLabel, isHostUnreachable } from '../../model/sample/access.ts';
 import { explainDenial, listAuthErrors } from '../../model/sample/connection-errors.ts';
 import { guessNodeNames } from '../../model/sample/kubernetes-sample.ts';

@@ -13,10 +13,12 @@ import { replayForDistributions } from './views.ts';
 const destructiveWords =
   /\b(remove|rm|mv|restore|empty|delete|wipe|reset|replace|erase|overwrite|purge|drop|kill|force-new-cluster|cluster-reset)\b/i;
 
-/** The modules that contain advice for the user. */
+/** The folders and files that contain advice for the user. */
 const modules = [
   'model/causes',
   'model/checks',
+  'model/maintenance/forced-start.ts',
+  'model/maintenance/restart-risks.ts',
   'model/releases',
   'inspect/model',
   'model/metrics/registry',
@@ -146,16 +148,14 @@ const reviewed: readonly (readonly [part: string, why: string])[] = [
 ];
 
 const root = new URL('../../../src/', import.meta.url);
-const texts = modules.flatMap((module) =>
-  readdirSync(new URL(module, root), { recursive: true, encoding: 'utf8' })
-    .filter((file) => file.endsWith('.ts'))
-    .flatMap((file) => {
-      const source = readFileSync(new URL(`${module}/${file}`, root), 'utf8');
-      // A `dont` field is a warning, not advice. The formatter can wrap its conditional.
-      const { strings, templates } = lex(source.replaceAll(/^ *dont: .*(?:\n *[?:] .*)*,$/gm, ''));
-      return [...strings, ...templates].map((text) => ({ file: `${module}/${file}`, text }));
-    }),
-);
+const texts = readdirSync(root, { recursive: true, encoding: 'utf8' })
+  .filter((file) => file.endsWith('.ts') && modules.some((module) => file.startsWith(module)))
+  .flatMap((file) => {
+    const source = readFileSync(new URL(file, root), 'utf8');
+    // A `dont` field is a warning, not advice. The formatter can wrap its conditional.
+    const { strings, templates } = lex(source.replaceAll(/^ *dont: .*(?:\n *[?:] .*)*,$/gm, ''));
+    return [...strings, ...templates].map((text) => ({ file, text }));
+  });
 /** Matches names of commands and errors. The second test checks the text that is printed with them. */
 const isName = (text: string) => /^(\S+|member remove|etcd remove-member \$\{\})$/.test(text);
 

@@ -1,6 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
+import { globSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { diagnosticEntries } from '../../../src/diagnostics/diagnostics.ts';
 import { createCommands } from '../../../src/model/commands/commands.ts';
@@ -176,10 +174,9 @@ describe('the exports for short commands', () => {
 });
 
 test('every suggested diagnostic exists', () => {
-  const model = fileURLToPath(new URL('../../../src/model', import.meta.url));
-  const sources = readdirSync(model, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.ts'));
+  const sources = globSync('src/**/model/**/*.ts');
   const recommended = sources.flatMap((file) =>
-    [...readFileSync(join(model, file), 'utf8').matchAll(/\bdiagnose ([a-z]+(?:-[a-z]+)*)/g)].map(([, id]) => id),
+    [...readFileSync(file, 'utf8').matchAll(/\bdiagnose ([a-z]+(?:-[a-z]+)*)/g)].map(([, id]) => id),
   );
   expect(recommended.length).toBeGreaterThan(3);
   for (const id of recommended) expect(diagnosticEntries.map((entry) => entry.id)).toContain(id);

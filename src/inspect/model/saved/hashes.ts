@@ -1,7 +1,8 @@
-import { clusterSubject, sharedRemedies } from '../../../model/checks/check.ts';
+import { sharedRemedies } from '../../../model/checks/check.ts';
 import type { Severity } from '../../../model/core/severity.ts';
 import type { Step } from '../../../model/core/step.ts';
 import { maxCaughtUpLag } from '../../../model/sample/raft-status.ts';
+import { clusterSubject } from '../../../model/view/finding.ts';
 import { listDistinct, listGroups } from '../../../util/collections.ts';
 import { formatInteger } from '../../../util/format.ts';
 import { joinFirstFew } from '../../../util/strings.ts';

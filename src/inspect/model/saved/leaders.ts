@@ -1,5 +1,5 @@
-import { clusterSubject } from '../../../model/checks/check.ts';
 import type { Severity } from '../../../model/core/severity.ts';
+import { clusterSubject } from '../../../model/view/finding.ts';
 import { listDistinct, listGroups } from '../../../util/collections.ts';
 import { joinFirstFew } from '../../../util/strings.ts';
 import {

@@ -1,6 +1,5 @@
 import { parseUrlHost } from '../../../util/address.ts';
 import { quoteShellArg } from '../../../util/strings.ts';
-import { forcingSettings } from '../../checks/config/forced-start.ts';
 import {
   areAllOnUnstartedHosts,
   describeUnlistedEndpoints,
@@ -9,6 +8,7 @@ import {
 } from '../../checks/network/endpoints.ts';
 import { getApiEndpoint } from '../../commands/endpoint.ts';
 import { onHost } from '../../core/step.ts';
+import { forcingSettings } from '../../maintenance/forced-start.ts';
 import type { EndpointSample } from '../../sample/sample.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type CauseContext, type CauseDefinition, detail, type PossibleCause } from '../cause-definition.ts';

@@ -1,7 +1,7 @@
 import { formatDuration } from '../../../util/format.ts';
 import { formatClock } from '../../../util/time.ts';
-import { findCordonConflict, findRebootBlocker } from '../../checks/host/nodes.ts';
 import type { Step } from '../../core/step.ts';
+import { findCordonConflict, findRebootBlocker } from '../../maintenance/cordons.ts';
 import { isDownOnLiveHost } from '../../view/nodes/failed-boot.ts';
 import {
   findOpenMaintenance,

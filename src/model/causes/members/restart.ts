@@ -1,9 +1,9 @@
 import { formatDuration, formatTimes, joinLabels, joinNames } from '../../../util/format.ts';
-import { listRestartRisks } from '../../checks/config/restart-risks.ts';
 import { type Optional, onHost } from '../../core/step.ts';
 import { isDowntime, listEpisodes, type MemberExit } from '../../history/episodes/episodes.ts';
 import { findFrequentDisconnects } from '../../history/episodes/failed-starts.ts';
 import { findRecentExits } from '../../history/episodes/member-exits.ts';
+import { listRestartRisks } from '../../maintenance/restart-risks.ts';
 import { findLabelById } from '../../sample/access.ts';
 import { abbreviatePaths } from '../../sample/local-node.ts';
 import { isUnavailable } from '../../view/members/member-state.ts';

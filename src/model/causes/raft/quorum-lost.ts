@@ -1,8 +1,8 @@
 import { formatInteger, joinLabels, plural } from '../../../util/format.ts';
-import { listPlannedAbsences } from '../../checks/host/nodes.ts';
 import { addRemark, isPresent, onHost, prefixStep, type Step } from '../../core/step.ts';
 import { measureMemberStreak } from '../../history/member-history.ts';
 import { formatObservedDuration } from '../../history/streak.ts';
+import { listPlannedAbsences } from '../../maintenance/cordons.ts';
 import { areOtherHostsSilent } from '../../sample/absence.ts';
 import { hasResponded, isLearner, isLostByPeers, isOnThisHost } from '../../sample/access.ts';
 import { getCurrentState } from '../../view/members/member-state.ts';

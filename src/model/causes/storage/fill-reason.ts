@@ -1,6 +1,6 @@
 import { formatDuration, plural } from '../../../util/format.ts';
-import { fragmentationThresholds } from '../../checks/storage/database-size.ts';
 import type { Step } from '../../core/step.ts';
+import { fragmentationThresholds } from '../../maintenance/defrag-plan.ts';
 import { isFilledByKeys, wasNeverCompacted } from '../../view/quota.ts';
 import { adviseAutoCompaction } from '../../view/settings.ts';
 import type { MemberView } from '../../view/view.ts';

@@ -1,9 +1,9 @@
 import { formatDuration, formatInteger, joinLabels } from '../../../util/format.ts';
 import { capitalize } from '../../../util/strings.ts';
 import { formatClock } from '../../../util/time.ts';
-import { forcingSettings } from '../../checks/config/forced-start.ts';
 import { describeOtherHistory, describeRollback, findCurrentRollback } from '../../checks/storage/rollback.ts';
 import { type ClusterContents, type Rollback, rollbackReportSeconds } from '../../history/rollback.ts';
+import { forcingSettings } from '../../maintenance/forced-start.ts';
 import { historyConflictTexts, type OtherHistory } from '../../sample/auto-diagnostics.ts';
 import type { Finding } from '../../view/finding.ts';
 import {

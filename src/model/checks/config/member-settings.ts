@@ -1,12 +1,12 @@
 import { formatBytes, joinLabels } from '../../../util/format.ts';
 import { capitalize, joinFirstFew } from '../../../util/strings.ts';
 import { inEtcdArg } from '../../core/step.ts';
+import { describeForcedStart, findForcedStart } from '../../maintenance/forced-start.ts';
 import type { Facts } from '../../view/facts.ts';
 import { findDifferences } from '../../view/members/member-differences.ts';
 import { findQuotaMismatch } from '../../view/quota.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type Check, isSubjectDown, listMissingMetrics, listUnmeasured } from '../check.ts';
-import { describeForcedStart, findForcedStart } from './forced-start.ts';
 
 const flagCheckDefaults: Pick<Check, 'unmeasured' | 'notApplicable' | 'isInconclusive'> = {
   unmeasured: (facts) => listUnmeasured(facts, ({ sample }) => (sample.flags ? undefined : noFlagsReason)),

@@ -1,6 +1,7 @@
 import { listPolledTargets, type PolledTarget } from '../../commands/polled-targets.ts';
 import { timings } from '../../core/timings.ts';
 import type { Moment } from '../../history/moment.ts';
+import { describeCertificateFaults, listLatentFaults } from '../../maintenance/restart-risks.ts';
 import { seesLeader } from '../../sample/access.ts';
 import { type CertificateFault, findCertificateFaults, isSelfSigned } from '../../sample/certificate-faults.ts';
 import {
@@ -11,7 +12,6 @@ import {
 } from '../../sample/peer-port-sample.ts';
 import type { Facts } from '../../view/facts.ts';
 import type { Check } from '../check.ts';
-import { describeCertificateFaults, listLatentFaults } from '../config/restart-risks.ts';
 
 export const peerCertificateCheck: Check = {
   id: 'peer-certificate',

@@ -1,6 +1,7 @@
 import { formatBytes, formatCount, formatDuration, formatRatio } from '../../../util/format.ts';
 import { hasNoQuota } from '../../core/reading.ts';
 import type { ColumnDefinition, Moment } from '../../history/moment.ts';
+import { fragmentationThresholds } from '../../maintenance/defrag-plan.ts';
 import { forecastQuota, getDataGrowth } from '../../metrics/growth.ts';
 import { findBreachedLevel } from '../../metrics/thresholds.ts';
 import type { MetricSet } from '../../sample/metric-set.ts';
@@ -15,12 +16,6 @@ import {
   markUnmeasured,
   sharedRemedies,
 } from '../check.ts';
-
-/** From etcdDatabaseHighFragmentationRatio in the etcd mixin. */
-export const fragmentationThresholds = { inUseRatio: 0.5, inUseBytes: 100 * 1024 * 1024 } as const;
-
-export const isFragmented = (inUseRatio: number, inUseBytes: number): boolean =>
-  inUseRatio < fragmentationThresholds.inUseRatio && inUseBytes > fragmentationThresholds.inUseBytes;
 
 export const fragmentationCheck: Check = {
   id: 'fragmentation',

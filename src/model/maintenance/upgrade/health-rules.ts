@@ -1,10 +1,10 @@
 import { plural } from '../../../util/format.ts';
-import { describeForcedStart, isForcedStartCertain } from '../../checks/config/forced-start.ts';
-import { listRestartRisks } from '../../checks/config/restart-risks.ts';
 import { closesGate, gateResults } from '../../core/gate-result.ts';
 import { isPresent } from '../../core/step.ts';
 import type { ProblemId } from '../cluster-problems.ts';
+import { describeForcedStart, isForcedStartCertain } from '../forced-start.ts';
 import { listGateProblems } from '../gates.ts';
+import { listRestartRisks } from '../restart-risks.ts';
 import { checkPendingCertificates, checkPendingFiles } from '../start-conditions.ts';
 import type { UpgradeContext, UpgradeRule } from './context.ts';
 

@@ -1,22 +1,21 @@
-import { getOrCreate, memoizeRecent } from '../../../util/collections.ts';
-import { formatDuration, joinLabels, joinNames, plural } from '../../../util/format.ts';
-import { formatDay } from '../../../util/time.ts';
-import { type Caveat, gateResults, type Refusal } from '../../core/gate-result.ts';
-import { formatStep, rotateCaAdvice, type Step } from '../../core/step.ts';
-import { timings } from '../../core/timings.ts';
-import { seesLeader } from '../../sample/access.ts';
+import { getOrCreate, memoizeRecent } from '../../util/collections.ts';
+import { formatDuration, joinLabels, joinNames, plural } from '../../util/format.ts';
+import { formatDay } from '../../util/time.ts';
+import { type Caveat, gateResults, type Refusal } from '../core/gate-result.ts';
+import { rotateCaAdvice, type Step } from '../core/step.ts';
+import { timings } from '../core/timings.ts';
+import { seesLeader } from '../sample/access.ts';
 import {
   type CertificateFault,
   findLatentCertificateFaults,
   findPeerCertificate,
   rejectsIssuer,
-} from '../../sample/certificate-faults.ts';
-import type { CaFile, HostSample, VolatileData } from '../../sample/host-sample.ts';
-import type { StartFault } from '../../sample/local-node.ts';
-import type { Facts } from '../../view/facts.ts';
-import { isVoter } from '../../view/quorum.ts';
-import type { MemberView } from '../../view/view.ts';
-import { type Check, type CheckFinding, listUnmeasured } from '../check.ts';
+} from '../sample/certificate-faults.ts';
+import type { CaFile, HostSample, VolatileData } from '../sample/host-sample.ts';
+import type { StartFault } from '../sample/local-node.ts';
+import type { Facts } from '../view/facts.ts';
+import { isVoter } from '../view/quorum.ts';
+import type { MemberView } from '../view/view.ts';
 
 const { note, no, unknown } = gateResults;
 
@@ -217,39 +216,8 @@ function describeCaChange(member: MemberView, { path }: CaFile, peerCa: CaFile |
   return toObjection('note', 'ca-changed', text, remedy);
 }
 
-const needsHost = "needs etcdoc on the member's host, with access to the etcd process";
-
 /** Says why the settings of the next start are unknown on a host that etcdoc can see. Undefined if they were read. */
 export function explainUnreadLaunch({ inspection }: HostSample): string | undefined {
   if (inspection?.launchFile === undefined) return 'no unit or manifest that starts this etcd was found';
   return inspection.isComplete ? undefined : `${inspection.launchFile} does not show all settings of this etcd`;
-}
-
-function explainUnmeasured({ sample: { host } }: MemberView): string | undefined {
-  return host?.startFiles === undefined ? needsHost : explainUnreadLaunch(host);
-}
-
-export const restartRiskCheck: Check = {
-  id: 'restart-risk',
-  title: 'restart risk',
-  alertText: 'the member might not survive a restart',
-  alertRemedy: 'Do not restart it. Run etcdoc check on its host, which names the file at fault.',
-  runbook: 'configuration-risks',
-  inputs: "each member's settings, TLS files, addresses, data, mounts and supervisor",
-  evaluateMember: (member, _, facts) =>
-    (member.sample.host?.startFiles ?? (member.access === 'down' ? undefined : member.sample.host?.startFaults)) &&
-    reportRestartRisks(member, facts),
-  unmeasured: (facts) =>
-    listUnmeasured(facts, (member) => (reportRestartRisks(member, facts) ? undefined : explainUnmeasured(member))),
-  notApplicable: (members) => (members.some(({ sample }) => sample.host?.startFiles) ? undefined : needsHost),
-  isInconclusive: (_, member) => member?.access !== 'full' || member.sample.host?.isStartPending === true,
-};
-
-/** One warning for all the restart risks of a member that belong to this check. */
-function reportRestartRisks(member: MemberView, facts: Facts): CheckFinding | undefined {
-  const risks = listRestartRisks(member, facts).filter(({ warning }) => warning?.check === 'restart-risk');
-  const [worst] = risks;
-  const text = risks.map(({ reason }) => reason).join('; ');
-  const source = 'the files of the etcd process';
-  return worst && { severity: 'warning', text, remedy: `${formatStep(worst.remedy)}.`, source };
 }
