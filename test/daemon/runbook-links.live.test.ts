@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text as readBody } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
-import { asRunbookUrl } from '../../src/cli/options/runbook-url.ts';
+import { asRunbookUrl } from '../../src/cli/options/parsers.ts';
 import { formatLogLine, toDaemonLogEntry } from '../../src/daemon/log/daemon-log.ts';
 import { buildOwnRunbookUrl } from '../../src/daemon/state/runbook-url.ts';
 import { listen } from '../lab/listen.ts';

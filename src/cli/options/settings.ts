@@ -19,11 +19,11 @@ import {
   asList,
   asListenAddress,
   asMilliseconds,
+  asRunbookUrl,
   asSeconds,
   normalizeMetricsUrl,
   type SettingParser,
 } from './parsers.ts';
-import { asRunbookUrl } from './runbook-url.ts';
 
 export type SettingDefinition = {
   /** In commander's syntax. Undefined for a config-only setting. */

@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { type DistributionId, getDistributionProfile, getRancherRoot } from '../../model/commands/distributions.ts';
 import { toKubeletLogFile } from '../../model/commands/exit-advice.ts';
 import { isPresent } from '../../model/core/step.ts';
@@ -11,9 +12,11 @@ import {
   runDeferredReads,
   runUnlessHung,
 } from '../../system/guarded-fs/deferred-fs.ts';
+import { callWithDeadline } from '../../system/guarded-fs/guarded-fs.ts';
 import { listLocalAddresses } from '../../system/host-addresses.ts';
 import { shorten, shortenAll } from '../../text/shorten.ts';
 import { findApiServerClient } from '../discovery/api-server-client.ts';
+import type { EtcdSettings } from '../discovery/evaluate-settings.ts';
 import { type HostFiles, openHost } from '../discovery/host-files.ts';
 import {
   type Launch,
@@ -30,8 +33,6 @@ import { type LocalConnection, toDataLocation } from '../wal/local-connection.ts
 import { findWalOwner } from '../wal/wal-files.ts';
 import { findLaunchChanges } from './changed-files.ts';
 import { findTruncatedWal } from './data-faults.ts';
-import { trackFileChanges } from './file-changes.ts';
-import { listIgnoredPeers } from './ignored-peers.ts';
 import { readPodError } from './kubelet-errors.ts';
 import { readSupervisorConfig } from './pending-settings.ts';
 import { probeApiServerClient } from './probe-client.ts';
@@ -263,3 +264,44 @@ async function findFormerMember({ launch, member }: StartContext, sample: Cluste
     remedy: `Do not start etcd with it. Run etcdoc rescue member ${member.id}, which shows how to join with an empty directory`,
   } satisfies StartFault;
 }
+
+/** Some file systems round their times down to a second. */
+const roundingMs = 1000;
+
+/** Returns a test for whether one of the paths that exist now has been changed or removed after `since`. */
+export async function trackFileChanges(paths: readonly string[], since: number): Promise<() => Promise<boolean>> {
+  const times = new Map<string, number>();
+  for (const path of new Set(paths)) {
+    const time = await readChangeTime(path);
+    if (time !== undefined) times.set(path, time);
+  }
+  return async () => {
+    for (const [path, time] of times)
+      if (time > since - roundingMs || (await readChangeTime(path)) !== time) return true;
+    return false;
+  };
+}
+
+const readChangeTime = async (path: string): Promise<number | undefined> =>
+  (await callWithDeadline(path, (calls) => calls.stat(path)).catch(() => undefined))?.ctimeMs;
+
+const maxIgnoredPeers = 8;
+
+/**
+ * Lists the other members in `--initial-cluster` if the running cluster was bootstrapped without them. etcd ignores
+ * that flag once it has data.
+ */
+export function listIgnoredPeers(settings: EtcdSettings, { clusterId, members, unasked }: ClusterSample) {
+  const [member, ...others] = [...members, ...(unasked ?? [])];
+  if (!member || others.length > 0 || settings['initial-cluster-state'] === 'existing') return undefined;
+  const names = new Set(settings['initial-cluster']?.split(',').map((entry) => entry.replace(/=.*/s, '').trim()));
+  if (names.size < 2 || clusterId?.padStart(16, '0') !== deriveClusterId(member.id)) return undefined;
+  return shortenAll([...names].filter((name) => name !== (settings.name ?? member.name)).slice(0, maxIgnoredPeers));
+}
+
+/** A cluster's ID is a hash of the IDs of its first members, and stays the same when members are removed. */
+const deriveClusterId = (memberId: string): string =>
+  createHash('sha1')
+    .update(Buffer.from(memberId.padStart(16, '0'), 'hex'))
+    .digest('hex')
+    .slice(0, 16);

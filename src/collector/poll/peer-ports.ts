@@ -1,9 +1,12 @@
+import { isIP } from 'node:net';
 import { hasPrivatePort, hasResponded, seesLeader } from '../../model/sample/access.ts';
 import { listSeries } from '../../model/sample/metric-set.ts';
-import type { PeerPortSample } from '../../model/sample/peer-port-sample.ts';
+import type { PeerPortSample, UnresolvedNames } from '../../model/sample/peer-port-sample.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
 import { getRemainingMs, waitAtMost } from '../../system/deadline.ts';
-import { getUrlPort, isLoopback, stripBrackets } from '../../util/address.ts';
+import { listLocalAddresses, resolveHostName } from '../../system/host-addresses.ts';
+import { shortenAll } from '../../text/shorten.ts';
+import { getUrlPort, isLoopback, parseUrlHost, stripBrackets } from '../../util/address.ts';
 import { getOrCreate } from '../../util/collections.ts';
 import { clamp } from '../../util/math.ts';
 import { openKernelFiles } from '../host/kernel-files.ts';
@@ -17,7 +20,6 @@ import {
   probePeerPort,
 } from '../transport/port-probe.ts';
 import type { LocalConnection } from '../wal/local-connection.ts';
-import { findUnresolvedNames } from './peer-names.ts';
 
 type PeerProbe = {
   /** A member ID or an endpoint. */
@@ -243,3 +245,30 @@ function parseHttpUrl(text: string | undefined): URL | undefined {
   const url = URL.parse(text ?? '');
   return url?.protocol === 'http:' || url?.protocol === 'https:' ? url : undefined;
 }
+
+const maxResolvedNames = 15;
+
+/** Resolves the names in all known peer URLs. Returns undefined if they all resolve, or if there are none. */
+async function findUnresolvedNames(
+  { members, endpoints }: ClusterSample,
+  port: PeerPortSample,
+  { member, distribution, dialTimeoutMs }: Pick<LocalConnection, 'member' | 'distribution' | 'dialTimeoutMs'>,
+): Promise<UnresolvedNames | undefined> {
+  const listed = [...members, ...(port.members ?? [])].flatMap(({ peerUrls }) => peerUrls);
+  const names = listRemoteHosts(listed.length > 0 ? listed : [member?.peerUrl ?? ''])
+    .filter((host) => isIP(host) === 0)
+    .toSorted()
+    .slice(0, maxResolvedNames);
+  const results = await Promise.all(names.map((name) => resolveHostName(name, dialTimeoutMs).catch(() => [])));
+  const failed = names.filter((_, index) => results[index]?.length === 0);
+  if (failed.length === 0) return undefined;
+  // A discovered process can run in a container, which has its own resolver.
+  const isInstalledHere = distribution !== undefined && distribution !== 'process';
+  const polledHosts = listRemoteHosts([...members, ...endpoints].map(({ endpoint }) => endpoint));
+  const isMemberHost = isInstalledHere || listLocalAddresses().some(({ address }) => polledHosts.includes(address));
+  return { names: shortenAll(failed), isConclusive: isMemberHost || failed.length < names.length };
+}
+
+/** A loopback address can be a tunnel to anywhere. */
+const listRemoteHosts = (urls: readonly string[]): string[] =>
+  [...new Set(urls.flatMap((url) => parseUrlHost(url) ?? []))].filter((host) => !isLoopback(host));

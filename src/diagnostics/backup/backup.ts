@@ -1,11 +1,11 @@
 import { canSeePath, explainInvisible } from '../../collector/discovery/visibility.ts';
 import { findWalOwner } from '../../collector/wal/wal-files.ts';
 import { summarizeNames } from '../../inspect/model/archive.ts';
-import { describeRecordedCopy } from '../../model/checks/storage/snapshot-records.ts';
+import { describeRecordedCopy, formatRecordAge } from '../../model/checks/storage/snapshot-records.ts';
 import { createCommands } from '../../model/commands/commands.ts';
 import { getBackupLocations } from '../../model/commands/distributions.ts';
 import { addManualSteps, prefixStep, type Step } from '../../model/core/step.ts';
-import type { SnapshotRecords } from '../../model/sample/backup-sample.ts';
+import type { ServerRecords, SnapshotRecords } from '../../model/sample/backup-sample.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { isMonitoring, runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { findHungPath, guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
@@ -21,7 +21,6 @@ import {
   listKnownMemberIds,
 } from './assess-backups.ts';
 import { type CheckedDirectories, checkSnapshots, maxVerifySeconds } from './check-snapshots.ts';
-import { describeRecords, toRecordsData } from './describe-records.ts';
 import { readSnapshotRecords } from './read-records.ts';
 import { type BackupSettings, findInvisibleConfig, listBackupDirs, readBackupSettings } from './settings.ts';
 import type { CheckedSnapshot } from './verify-backup.ts';
@@ -256,4 +255,43 @@ function toSnapshotData(snapshot: CheckedSnapshot, at: number) {
     checksum: checksum ?? null,
     database: content ?? null,
   };
+}
+
+/** The notes of `diagnose backup` on what each server of RKE2 or K3s has recorded. */
+function describeRecords({ records, settings, at: now }: BackupEvidence): readonly string[] {
+  if (records === undefined) return [];
+  const { servers, localId, problem } = records;
+  // With S3, the reason is already among the problems.
+  const reason = settings?.bucket === undefined ? `: ${problem}` : '';
+  if (problem !== undefined) return [`Snapshots on other servers are not verified${reason}.`];
+  const describe = (server: ServerRecords) =>
+    `Recorded by ${server.node}${server.memberId === localId ? ' (this server)' : ''}: ${describeServer(server, now)}`;
+  return [
+    ...servers.toSorted((a, b) => a.node.localeCompare(b.node)).map(describe),
+    'These records come from ETCDSnapshotFile objects. They do not prove that a file exists or is intact.',
+  ];
+}
+
+function describeServer({ saved, uploaded, saveFailure, uploadFailure }: ServerRecords, now: number): string {
+  const parts = [saved === undefined ? 'no local snapshot' : `${saved.name}, ${formatRecordAge(saved.at, now)}`];
+  if (saveFailure !== undefined) parts.push(`snapshot failed ${formatRecordAge(saveFailure.at, now)}`);
+  if (uploaded !== undefined) parts.push(`S3 upload ${formatRecordAge(uploaded.at, now)}`);
+  if (uploadFailure !== undefined) parts.push(`S3 upload failed ${formatRecordAge(uploadFailure.at, now)}`);
+  return parts.join('; ');
+}
+
+function toRecordsData(records: SnapshotRecords | undefined) {
+  if (records === undefined) return null;
+  const toEntry = <Entry extends { readonly at: number }>(entry: Entry | undefined) =>
+    entry === undefined ? null : { ...entry, at: formatIsoTime(entry.at) };
+  const servers = records.servers.map((server) => ({
+    member: server.memberId,
+    node: server.node,
+    local: server.memberId === records.localId,
+    saved: toEntry(server.saved),
+    uploaded: toEntry(server.uploaded),
+    saveFailure: toEntry(server.saveFailure),
+    uploadFailure: toEntry(server.uploadFailure),
+  }));
+  return { servers, problem: records.problem ?? null };
 }

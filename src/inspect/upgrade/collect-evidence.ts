@@ -3,7 +3,7 @@ import { readFlags } from '../../collector/discovery/command-line.ts';
 import type { EtcdSettings } from '../../collector/discovery/evaluate-settings.ts';
 import { openHost } from '../../collector/discovery/host-files.ts';
 import { listServerEntries } from '../../collector/discovery/local-etcd.ts';
-import { type NextStart, readNextStart } from '../../collector/discovery/next-start.ts';
+import { type Launch, listSettingUses, type NextStart, readNextStart } from '../../collector/discovery/next-start.ts';
 import {
   canSeePath,
   detectVisibility,
@@ -20,13 +20,13 @@ import { type DataLocation, findWalOwner } from '../../collector/wal/wal-files.t
 import type { UpgradeEvidence } from '../../model/maintenance/upgrade/context.ts';
 import { needsV2Check } from '../../model/maintenance/upgrade/v2-rules.ts';
 import { pickVersionedFlags } from '../../model/releases/etcd-flags.ts';
+import { type EffectiveSettings, findRejectedValues } from '../../model/releases/rejected-values.ts';
 import { isTrueSetting, type SettingKind } from '../../model/sample/next-start.ts';
 import type { MemberSample } from '../../model/sample/sample.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { readV2Leftovers } from './v2-leftovers.ts';
-import { listRejectedValues } from './validate-settings.ts';
 
 /** `values` can hold credentials, and must not leave this file. */
 type RawSettings = {
@@ -132,4 +132,36 @@ async function queryMember(member: MemberSample, members: readonly MemberSample[
     return { settings, servesV2: needsV2 && (await read(`${base}/v2/stats/self`)) !== undefined };
   }
   return undefined;
+}
+
+/**
+ * Validates a member's settings as the target release would. The running process counts as well as the files, because
+ * an edit does not reach systemd before a daemon-reload. `commandLine` stands in for a process that cannot be read.
+ */
+export function listRejectedValues(
+  next: NextStart | undefined,
+  commandLine: EtcdSettings | undefined,
+  target: string,
+): UpgradeEvidence['rejected'] {
+  const launches = [...new Set([next?.launch, next?.running])].filter((launch) => launch !== undefined);
+  const local = launches.flatMap((launch) =>
+    findRejectedValues(toEffectiveSettings(launch), target).map((value) => {
+      const { kind = 'config-key', file = launch.configFile } = listSettingUses(launch, value.name)[0] ?? {};
+      return { ...value, kind, file };
+    }),
+  );
+  if (next?.running !== undefined || commandLine === undefined || commandLine['config-file']) return local;
+  const remote = findRejectedValues({ values: commandLine, isConfigFile: false }, target);
+  return [...local, ...remote.map((value) => ({ ...value, kind: 'flag' as const, file: undefined }))];
+}
+
+function toEffectiveSettings({ server }: Launch): EffectiveSettings {
+  const { flags, environment = {}, configFile, config } = server.sources ?? {};
+  if (configFile !== undefined) {
+    const empty = Object.fromEntries((config?.emptyKeys ?? []).map((key) => [key, '']));
+    return { values: { ...empty, ...configFile }, isConfigFile: true, nullKeys: config?.nullKeys };
+  }
+  // etcd ignores an empty variable.
+  const variables = Object.entries(environment).filter(([, value]) => value !== '');
+  return { values: { ...Object.fromEntries(variables), ...flags }, isConfigFile: false };
 }

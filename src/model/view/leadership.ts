@@ -2,7 +2,7 @@ import { getOrCreate, memoizeRecent } from '../../util/collections.ts';
 import { hourMs } from '../../util/time.ts';
 import { getSecondsSinceRestart, isDowntime, listEpisodes } from '../history/episodes/episodes.ts';
 import type { Moment } from '../history/moment.ts';
-import { leaderChangeFamily } from '../history/past/elections.ts';
+import { findStableSince, leaderChangeFamily } from '../history/past/elections.ts';
 import { getPast } from '../history/past/past.ts';
 import type { ValueChange } from '../history/store/value-changes.ts';
 import { evaluateQuery } from '../metrics/evaluate-query.ts';
@@ -11,7 +11,7 @@ import type { MetricQuery } from '../metrics/query.ts';
 import { countVoters, lacksAddress } from '../sample/access.ts';
 import type { ReportedLeader } from '../sample/raft-status.ts';
 import { getMaxTerm } from './revision.ts';
-import type { LeaderSpan, Leadership } from './view.ts';
+import type { ClusterView, LeaderSpan, Leadership } from './view.ts';
 
 /** The point at which a member became the leader. */
 type KnownLeader = ValueChange<Extract<ReportedLeader, { state: 'leader' }>>;
@@ -136,3 +136,18 @@ export function measureStableSeconds(moment: Moment): number | undefined {
 
 const listObservedChanges = (moment: Moment, seconds: number) =>
   listLeaderChanges(moment.changes('leader')).filter(({ to }) => to.at > moment.at - seconds * 1000);
+
+/**
+ * How long ago the current leader was elected. etcd does not report that, so it is `exact` only after an observed
+ * election. Otherwise it is a lower bound, which was either `observed` or `estimated` from the members' uptimes.
+ */
+type LeaderTenure = { readonly seconds: number; readonly basis: 'exact' | 'observed' | 'estimated' };
+
+export function measureLeaderTenure(view: ClusterView): LeaderTenure | undefined {
+  const { since, last } = view.leader;
+  if (since === undefined) return undefined;
+  const seconds = (view.at - since) / 1000;
+  if (last !== undefined) return { seconds, basis: 'exact' };
+  const estimate = (view.at - findStableSince({ members: view.members.map(({ sample }) => sample) })) / 1000;
+  return estimate > seconds + 60 ? { seconds: estimate, basis: 'estimated' } : { seconds, basis: 'observed' };
+}

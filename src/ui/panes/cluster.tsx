@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { memo, type ReactElement } from 'react';
 import { getBackupAgeSeconds } from '../../model/sample/backup-sample.ts';
 import { findPeerCertificate } from '../../model/sample/certificate-faults.ts';
-import { measureLeaderTenure } from '../../model/view/leader-tenure.ts';
+import { measureLeaderTenure } from '../../model/view/leadership.ts';
 import { countActiveLeases } from '../../model/view/leases.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { measureWidth } from '../../text/width.ts';

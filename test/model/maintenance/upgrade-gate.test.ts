@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { readFlags } from '../../../src/collector/discovery/command-line.ts';
-import { listRejectedValues } from '../../../src/inspect/upgrade/validate-settings.ts';
+import { listRejectedValues } from '../../../src/inspect/upgrade/collect-evidence.ts';
 import type { DistributionId } from '../../../src/model/commands/distributions.ts';
 import type { UpgradeEvidence, V2Leftovers } from '../../../src/model/maintenance/upgrade/context.ts';
 import { assessUpgrade } from '../../../src/model/maintenance/upgrade/gate.ts';

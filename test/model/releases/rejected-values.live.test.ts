@@ -8,7 +8,7 @@ import { resolveEtcdSettings } from '../../../src/collector/discovery/evaluate-s
 import { openHost } from '../../../src/collector/discovery/host-files.ts';
 import type { StartContext } from '../../../src/collector/local-node/start-context.ts';
 import { findStartFaults } from '../../../src/collector/local-node/start-faults.ts';
-import { listRejectedValues } from '../../../src/inspect/upgrade/validate-settings.ts';
+import { listRejectedValues } from '../../../src/inspect/upgrade/collect-evidence.ts';
 import { knownFlags } from '../../../src/model/releases/setting-faults.ts';
 import { type SettingKind, toVariableName } from '../../../src/model/sample/next-start.ts';
 import { makeTempDirectory } from '../../diagnostics/log-files.ts';

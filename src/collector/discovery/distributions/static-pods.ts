@@ -1,5 +1,6 @@
 import { getStoppedManifest } from '../../../model/commands/distribution-profile.ts';
 import type { DistributionId } from '../../../model/commands/distributions.ts';
+import { getOwn } from '../../../util/json.ts';
 import {
   absentOutcome,
   type DiscoveredEtcd,
@@ -12,13 +13,19 @@ import {
 import { listConfiguredPair, toClientPair } from '../client-pairs.ts';
 import { readFlags } from '../command-line.ts';
 import { evaluatePod, parsePodContainers } from '../containers.ts';
-import { evaluateRead, evaluateSettings, resolveEtcdSettings } from '../evaluate-settings.ts';
+import {
+  type EtcdSettings,
+  evaluateRead,
+  evaluateSettings,
+  readEtcdVariables,
+  resolveEtcdSettings,
+} from '../evaluate-settings.ts';
 import { existsOnHost, globHostFiles, type HostFiles } from '../host-files.ts';
-import { expandPodVariables } from '../pod-variables.ts';
 import { readProcessOwner, withOwner } from '../process-owner.ts';
 import { findProcesses, openProcessRoot } from '../processes.ts';
 import { parseClientEndpoints, pickReachableUrls, splitUrls } from '../urls.ts';
 import { readHostYaml } from '../yaml-values.ts';
+import { listTrustedServers } from './process.ts';
 
 const etcdManifest = '/etc/kubernetes/manifests/etcd.yaml';
 
@@ -189,4 +196,50 @@ function evaluateFlags(host: HostFiles, args: readonly string[], hostPath = (pat
   const pairs = listConfiguredPair(path('etcd-certfile'), path('etcd-keyfile'));
   const endpoints = parseClientEndpoints(servers, true);
   return evaluateSettings(host, {}, { endpoints, ca: path('etcd-cafile'), pairs });
+}
+
+const variableReference = /\$\(([A-Za-z_][\w.-]*)\)/g;
+
+/**
+ * Expands `$(NAME)` as the kubelet does. Only the kubelet knows a variable such as the pod's IP address, so its value
+ * is read from the running etcd. A reference stays as it is if there is none.
+ */
+function expandPodVariables(host: HostFiles, flags: EtcdSettings, environment: EtcdSettings) {
+  const expand = (values: EtcdSettings, variables: EtcdSettings): EtcdSettings =>
+    Object.fromEntries(
+      Object.entries(values).map(([name, value]) => [
+        name,
+        value.replace(variableReference, (whole, variable: string) => getOwn(variables, variable) ?? whole),
+      ]),
+    );
+  const ownEnvironment = expand(environment, environment);
+  const ownFlags = expand(flags, ownEnvironment);
+  const templates = Object.entries({ ...readEtcdVariables(ownEnvironment), ...ownFlags }).filter(
+    ([, value]) => value.search(variableReference) >= 0,
+  );
+  const candidates = (templates.length === 0 ? [] : listTrustedServers(host)).map(({ sources }) => {
+    const running = { ...sources?.environment, ...sources?.flags };
+    return templates.flatMap(([name, template]) => matchTemplate(template, running[name] ?? ''));
+  });
+  // A host can run several etcd processes.
+  const variables = Object.fromEntries(candidates.toSorted((a, b) => b.length - a.length)[0] ?? []);
+  return { flags: expand(ownFlags, variables), environment: expand(ownEnvironment, variables) };
+}
+
+/** Returns the variables that turn the template into the value, or none if it does not fit. */
+function matchTemplate(template: string, value: string): [string, string][] {
+  // The parts alternate between literal text and a variable's name.
+  const [prefix = '', ...parts] = template.split(variableReference);
+  if (!value.startsWith(prefix)) return [];
+  const variables: [string, string][] = [];
+  let rest = value.slice(prefix.length);
+  for (let index = 0; index < parts.length; index += 2) {
+    const [name = '', literal = ''] = parts.slice(index);
+    const isLast = index + 2 >= parts.length;
+    const end = isLast ? rest.length - literal.length : rest.indexOf(literal, 1);
+    if (end < 1 || !rest.startsWith(literal, end)) return [];
+    variables.push([name, rest.slice(0, end)]);
+    rest = rest.slice(end + literal.length);
+  }
+  return variables;
 }

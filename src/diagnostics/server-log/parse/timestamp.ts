@@ -1,6 +1,6 @@
 import { monthSource } from '../../../system/input/lines/prefixes.ts';
+import { getOrCreate } from '../../../util/collections.ts';
 import { dayMs, hourMs } from '../../../util/time.ts';
-import { parseMonth } from './months.ts';
 
 /** A timestamp as written, which can lack its year and time zone. */
 export type LogTimestamp = {
@@ -96,3 +96,41 @@ export function inferYear({ clockMs, hasYear }: LogTimestamp, near: number): num
 /** The local time zone's offset from UTC in ms at this clock reading. */
 export const getLocalOffset = (clockMs: number): number =>
   -60_000 * new Date(clockMs + new Date(clockMs).getTimezoneOffset() * 60_000).getTimezoneOffset();
+
+const englishMonths = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
+/** If a name has several meanings, the first language wins. */
+const languages = 'en de fr es pt it nl ru pl tr uk sv nb fi cs sk hu ro el id ca de-AT th he ar'.split(' ');
+const namesByLanguage = new Map<string, readonly (readonly string[])[]>();
+let previous = { name: '', month: 0 };
+
+/** Returns 1 to 12, or 0 for an unknown name. */
+function parseMonth(name: string): number {
+  if (name !== previous.name)
+    previous = {
+      name,
+      month: englishMonths.indexOf(name) + 1 || Number(/\d+/.exec(name)?.[0] ?? findMonth(normalizeMonth(name))),
+    };
+  return previous.month;
+}
+
+/** The C library and ICU abbreviate differently, so any prefix of a name matches. */
+function findMonth(prefix: string): number {
+  for (const language of languages) {
+    const months = getOrCreate(namesByLanguage, language, () => listMonthNames(language));
+    const index = months.findIndex((names) => names.some((name) => name.startsWith(prefix)));
+    if (index >= 0) return index + 1;
+  }
+  return 0;
+}
+
+function listMonthNames(language: string): readonly (readonly string[])[] {
+  // Some languages inflect the month if a day comes with it.
+  const formats = ([{ month: 'short' }, { month: 'long' }, { month: 'long', day: 'numeric' }] as const).map(
+    (options) => new Intl.DateTimeFormat(language, { ...options, calendar: 'gregory' }),
+  );
+  return englishMonths.map((_, month) =>
+    formats.map((format) => normalizeMonth(format.format(Date.UTC(2000, month, 15)))),
+  );
+}
+
+const normalizeMonth = (name: string): string => name.toLowerCase().replace(/\bde |[\d\s.]/g, '');

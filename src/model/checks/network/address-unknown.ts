@@ -1,8 +1,8 @@
 import { joinLabels, joinNames, plural } from '../../../util/format.ts';
 import { hasOnlyTunnel, hasPrivatePort, isReconnecting, lacksAddress } from '../../sample/access.ts';
+import { advertisesLoopback, isLoopbackUrl } from '../../sample/client-urls.ts';
 import type { MemberView } from '../../view/view.ts';
 import type { Check } from '../check.ts';
-import { findMisadvertisedMembers, findSharedAddress, type SharedAddress } from './advertised-urls.ts';
 
 export const nodeShellAdvice = 'Run etcdoc on an etcd node, where it does not depend on Kubernetes.';
 
@@ -76,4 +76,26 @@ function describeUrls(faulty: readonly MemberView[], memberCount: number): strin
   const isAll = faulty.length === memberCount && memberCount > 2;
   const verb = isAll ? 'all advertise' : plural(faulty, 'advertises', 'advertise');
   return `${joinLabels(faulty)} ${verb} ${urls.length > 2 ? 'only loopback addresses' : joinNames(urls)}`;
+}
+
+/** Finds members whose client URLs are all loopback, and so lead clients to the wrong host or member. */
+function findMisadvertisedMembers(members: readonly MemberView[]): readonly MemberView[] {
+  if (members.length < 2 || members.some(({ sample }) => hasPrivatePort(sample))) return [];
+  return members.filter(({ id, sample }) => {
+    const isUsedByOther = (url: string) =>
+      members.some((other) => other.id !== id && other.sample.clientUrls.includes(url));
+    const { clientUrls } = sample;
+    const isShared = clientUrls.length > 0 && clientUrls.every((url) => isLoopbackUrl(url) && isUsedByOther(url));
+    return isShared || advertisesLoopback(sample);
+  });
+}
+
+/** An address at which several members respond, such as a load balancer. */
+type SharedAddress = { readonly address: string; readonly members: readonly MemberView[] };
+
+function findSharedAddress(members: readonly MemberView[]): SharedAddress | undefined {
+  const responding = members.filter(({ sample }) => sample.status !== undefined);
+  const [address, backends] =
+    [...Map.groupBy(responding, ({ sample }) => sample.endpoint)].find(([, group]) => group.length > 1) ?? [];
+  return address === undefined || backends === undefined ? undefined : { address, members: backends };
 }

@@ -1,21 +1,23 @@
 import { getOrCreate } from '../../../util/collections.ts';
-import { formatPerSecond, joinLabelsWithCommas } from '../../../util/format.ts';
+import { formatDuration, formatPerSecond, joinLabelsWithCommas, joinNames, plural } from '../../../util/format.ts';
 import { timings } from '../../core/timings.ts';
 import { isDowntime, listRecentEpisodes } from '../../history/episodes/episodes.ts';
-import { hadReconnected } from '../../history/link-evidence.ts';
+import { countActiveLinks, hadReconnected, isUnheardSince } from '../../history/link-evidence.ts';
 import type { Moment } from '../../history/moment.ts';
+import { getPageSpan, sumIncrease } from '../../history/page-span.ts';
 import { evaluateQuery } from '../../metrics/evaluate-query.ts';
 import { createMetricContext } from '../../metrics/evaluation.ts';
 import { type MetricQuery, rate, shortWindow } from '../../metrics/query.ts';
 import { findSilentLinks } from '../../metrics/silent-links.ts';
 import { findBreachedLevel } from '../../metrics/thresholds.ts';
+import { areMembersKnown } from '../../sample/access.ts';
+import { listSeries } from '../../sample/metric-set.ts';
 import type { MemberSample } from '../../sample/sample.ts';
 import { sumSeries } from '../../sample/series-index.ts';
 import type { Facts } from '../../view/facts.ts';
 import { getCurrentState } from '../../view/members/member-state.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type Check, type CheckContext, type CheckFinding, lacksMetrics, listMissingMetrics } from '../check.ts';
-import { checkUnlistedPeers } from './unlisted-peers.ts';
 
 const windowSeconds = 60;
 /** A single lost message does not mean that the connection is broken. */
@@ -163,4 +165,42 @@ function getFailureQuery(id: string): MetricQuery {
   if (queryCache.size > 256) queryCache.clear();
   const create = () => rate('etcd_network_peer_sent_failures_total', { To: id }, { exactly: windowSeconds });
   return getOrCreate(queryCache, id, create);
+}
+
+/** Without etcd's API there are no cordons, so a lost peer can be rebooting until the critical time. */
+const lostSeconds = { warning: 60, critical: 600 };
+/** etcd probes each member at least every 30 seconds, and stops when that member is removed. */
+const probeWindowSeconds = 40;
+const probeCounter = 'etcd_network_peer_round_trip_time_seconds_count';
+
+/** Reports the peers that a member has lost, if its metrics page is all that etcdoc can read. */
+function checkUnlistedPeers(moment: Moment, { id, sample }: MemberView, facts: Facts): CheckFinding | undefined {
+  if (areMembersKnown(facts) || sample.metrics === undefined) return undefined;
+  const lost = listSeries(sample.metrics.set, probeCounter).flatMap(({ labels: { To: peerId = '' } }) => {
+    if (facts.members.some((member) => member.id === peerId) || !isLost(moment, id, peerId)) return [];
+    if (sumIncrease(getPageSpan(moment, id, probeWindowSeconds), probeCounter, { To: peerId }) === 0) return [];
+    const seconds = moment.secondsWhile((past) => isLost(past, id, peerId), lostSeconds.critical);
+    return seconds < lostSeconds.warning ? [] : { peerId, seconds };
+  });
+  if (lost.length === 0) return undefined;
+  const seconds = Math.min(Math.max(...lost.map((peer) => peer.seconds)), lostSeconds.critical);
+  const peers = `${plural(lost, 'member')} ${joinNames(lost.map(({ peerId }) => peerId))}`;
+  return {
+    severity: seconds < lostSeconds.critical ? 'warning' : 'critical',
+    value: lost.length,
+    unit: 'count',
+    text: `has had no contact with ${peers} for at least ${formatDuration(seconds)}`,
+    remedy:
+      'Unless a node is rebooting, run etcdoc check on this node to see which one is down or cut off. Do not stop another voter.',
+    source: 'etcd_network_active_peers; etcd still probes the peer, so it was not removed',
+  };
+}
+
+/** A connection to a host without power stays open for minutes, but the leader misses its responses at once. */
+function isLost(moment: Moment, id: string, peerId: string): boolean | undefined {
+  const member = moment.member(id);
+  if (member?.metrics === undefined) return undefined;
+  if (sumSeries(member.metrics.set, probeCounter, { To: peerId }) === undefined) return false;
+  if (!countActiveLinks(moment, member, peerId)) return true;
+  return moment.previous !== undefined && isUnheardSince(moment.previous, moment, id, peerId) === true;
 }
