@@ -8,16 +8,17 @@ const config: KnipConfig = ({ production }) => ({
         'src/cli/main.ts!',
         // The build puts these in place of parts of Ink.
         'src/ui/ink/{log-update,output,string-width}.ts!',
-        'scripts/*.{js,ts}!',
+        'scripts/*/main.ts!',
+        'scripts/{build/binary.ts,build/prepare.js,oracle/mistakes.ts,release/record-release.ts}!',
         // vitest loads these by path.
         'scripts/test/reporter.ts',
-        'test/setup/*.ts',
+        'lab/program/module-hooks.ts',
         // Tests start these as programs of their own.
-        'test/lab/hold-cluster.ts',
+        'lab/cluster/hold-cluster.ts',
         'test/terminal/broken-screen.ts',
         'test/ui/refreshes.tsx',
       ],
-      project: ['src/**/*.{ts,tsx}!', 'scripts/**/*.ts', 'test/**/*.{ts,tsx}', '!test/**/gen/**'],
+      project: ['src/**/*.{ts,tsx}!', '{lab,scripts}/**/*.ts', 'test/**/*.{ts,tsx}', '!test/**/gen/**'],
     },
   },
   // An export for tests is allowed if its own file uses it too.

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
-import { goReleases } from './test/lab/go-servers.ts';
+import { goReleases } from './lab/servers/go-servers.ts';
 
 // A test's folder names its subject, and its suffix names its tier. CONTRIBUTING.md says what each tier needs.
 
@@ -17,7 +17,7 @@ const common: Project = {
   isolate: false,
   // Node.js imports the sources itself. Vite's module runner would transform them and slow down every call.
   experimental: { viteModuleRunner: false, nodeLoader: false },
-  execArgv: ['--import', join(import.meta.dirname, 'test/setup/module-hooks.ts')],
+  execArgv: ['--import', join(import.meta.dirname, 'lab/program/module-hooks.ts')],
   setupFiles: ['test/setup/each-file.ts'],
   tags: [{ name: 'safety', description: 'Guards a cluster or a secret, and is therefore never retried.' }],
   // Timeouts only catch a hang. They are far above what a test needs on a busy machine.
@@ -103,7 +103,7 @@ const variants: readonly Project[] = [
   },
 ];
 
-// Only scripts/test.ts asks for the variants, so that `npx vitest run FILE` runs a file once.
+// Only scripts/test/main.ts asks for the variants, so that `npx vitest run FILE` runs a file once.
 const projects = process.env.ETCDOC_TEST_VARIANTS ? [...tiers, ...variants] : tiers;
 
 export default defineConfig({ test: { allowOnly: false, projects: projects.map((test) => ({ test })) } });

@@ -17,7 +17,7 @@ updates:
         update-types: [minor, patch]
         exclude-patterns:
           - "@bufbuild/*"
-          # scripts/dependency-patches.ts fails the build on another version of these until its patch is reviewed.
+          # scripts/build/dependency-patches.ts fails the build on another version of these until its patch is reviewed.
           # Each gets its own pull request, so that it does not block the group.
           - "@kubernetes/client-node"
           - ink
@@ -61,7 +61,7 @@ updates:
   # These modules pin the etcd releases that the tests run, including an old one, and the servers are not shipped.
   # Without this entry, Dependabot would still propose security updates for them.
   - package-ecosystem: gomod
-    directories: [/test/lab/servers/*]
+    directories: [/lab/servers/*]
     schedule:
       interval: monthly
     open-pull-requests-limit: 0

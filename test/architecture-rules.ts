@@ -76,6 +76,7 @@ const screenLayers = new Set(['cli', 'ui']);
 const clocks =
   /\bDate\s*\.\s*now\b|\bnew\s+Date\b(?!\s*\(\s*[^\s)])|(?<!\bnew\s+|[.\w$])Date\s*\(|\bhrtime\b|(?<![.\w$])performance\b(?!\s*\??:)/;
 const maxLines = 400;
+const maxFolderFiles = 30;
 const maxColumns = 120;
 
 /** Finds forbidden imports between layers, files outside any layer, and UI libraries outside the UI. */
@@ -140,10 +141,44 @@ export function findImportCycles(sources: Sources): Violation[] {
   return findCycles(buildImportGraph(sources, (path) => path));
 }
 
-/** Import cycles among the entries of scripts/. A folder counts as one entry, and so does a top-level file. */
+/** What each folder outside `src` can import besides itself and `src`. The most specific folder applies. */
+const supportImports: readonly (readonly [folder: string, allowed: readonly string[]])[] = [
+  // The build runs without the lab, in an image or from a git URL. Only the lab's program builder calls it.
+  ['scripts/build/', ['scripts/']],
+  ['lab/program/', ['lab/', 'scripts/build/']],
+  ['lab/', ['lab/']],
+  ['scripts/', ['scripts/', 'lab/']],
+  // These folders hold the tests of scripts.
+  ['test/scripts/', ['test/', 'lab/', 'scripts/']],
+  ['test/packaging/', ['test/', 'lab/', 'scripts/build/', 'scripts/package/']],
+  ['test/manifests/', ['test/', 'lab/', 'scripts/manifests/']],
+  ['test/', ['test/', 'lab/']],
+];
+
+/** `test` and `scripts` share code only through `lab`. */
+export function findSupportImports(sources: Sources): Violation[] {
+  return Object.entries(sources).flatMap(([path, text]) => {
+    const [, allowed = []] = supportImports.find(([folder]) => path.startsWith(folder)) ?? [];
+    return listImports(text)
+      .flatMap((specifier) => resolve(path, specifier) ?? [])
+      .filter((target) => /^(lab|scripts|test)\//.test(target) && !allowed.some((folder) => target.startsWith(folder)))
+      .map((target) => ({ path, problem: `imports ${target}` }));
+  });
+}
+
+/** A longer list of files no longer shows what a folder is for. */
+export function findLargeFolders(sources: Sources): Violation[] {
+  const folders = Map.groupBy(Object.keys(sources), (path) => path.slice(0, path.lastIndexOf('/')));
+  return [...folders]
+    .filter(([, files]) => files.length > maxFolderFiles)
+    .map(([path, files]) => ({ path, problem: `has ${files.length} files, but the limit is ${maxFolderFiles}` }));
+}
+
+/** Finds import cycles among the folders of scripts/. An entry point, which nothing imports, can use any of them. */
 export function findScriptCycles(sources: Sources): Violation[] {
-  const graph = buildImportGraph(sources, (path) => path.split('/', 2).join('/'));
-  for (const [entry, imported] of graph) imported.delete(entry);
+  const imported = new Set([...buildImportGraph(sources, (path) => path).values()].flatMap((paths) => [...paths]));
+  const graph = buildImportGraph(sources, (path) => (imported.has(path) ? path.split('/', 2).join('/') : path));
+  for (const [folder, targets] of graph) targets.delete(folder);
   return findCycles(graph);
 }
 

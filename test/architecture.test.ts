@@ -6,11 +6,13 @@ import {
   findForbiddenImports,
   findImportCycles,
   findImpureCode,
+  findLargeFolders,
   findLongComments,
   findLongFiles,
   findModuleOrderViolations,
   findProseSearches,
   findScriptCycles,
+  findSupportImports,
   listImports,
   type Sources,
   type Violation,
@@ -70,6 +72,7 @@ describe('this project', () => {
     expect(formatViolations(findUntypedResultUses(sources))).toEqual([]));
   test('has unique export names', () => expect(formatViolations(findDuplicateExports(sources))).toEqual([]));
   test('wraps its comments', () => expect(formatViolations(findLongComments(sources))).toEqual([]));
+  test('has small folders', () => expect(formatViolations(findLargeFolders(sources))).toEqual([]));
   test('has small files', () => expect(formatViolations(findLongFiles(sources))).toEqual([]));
   test('resolves every relative import to an existing file', () => {
     const missing = Object.entries(sources).flatMap(([path, text]) =>
@@ -110,15 +113,34 @@ describe('top and serve', () => {
   );
 });
 
+describe('lab, scripts and test', () => {
+  const sources = { ...readSources('lab'), ...readSources('scripts'), ...readSources('test') };
+
+  test('share code only through the lab', () => expect(formatViolations(findSupportImports(sources))).toEqual([]));
+  test('have small folders', () => expect(formatViolations(findLargeFolders(sources))).toEqual([]));
+
+  test.each([
+    ['scripts/bench/a.ts', '../../test/b.ts', 1],
+    ['test/ui/a.test.ts', '../../scripts/build/b.ts', 1],
+    ['lab/cluster/a.ts', '../../test/b.ts', 1],
+    ['scripts/build/a.ts', '../../lab/b.ts', 1],
+    ['test/scripts/a.test.ts', '../../scripts/demo/b.ts', 0],
+    ['scripts/bench/a.ts', '../../lab/b.ts', 0],
+  ])('an import in %s of %s has %i violations', (path, specifier, count) =>
+    expect(findSupportImports({ [path]: `import '${specifier}';` })).toHaveLength(count),
+  );
+});
+
 describe('scripts/', () => {
   test('has no import cycle among its files or folders', () => {
     const sources = readSources('scripts');
-    expect(Object.keys(sources)).toContain('scripts/faults/catalogue.ts');
+    expect(Object.keys(sources)).toContain('scripts/build/main.ts');
     expect(formatViolations([...findImportCycles(sources), ...findScriptCycles(sources)])).toEqual([]);
   });
 
   test('a cycle between folders is found even if no file is part of a cycle', () => {
     const sources = {
+      'scripts/a/main.ts': "import './one.ts'; import '../b/two.ts';",
       'scripts/a/one.ts': "import '../b/one.ts'; import './two.ts';",
       'scripts/a/two.ts': '',
       'scripts/b/one.ts': '',

@@ -1,9 +1,9 @@
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { resolveProgramFile } from './cli/program.ts';
-import { resolveEtcdBinary } from './lab/binaries.ts';
-import { compressWith, createArchive } from './lab/file-formats.ts';
+import { compressWith, createArchive } from '../lab/files/file-formats.ts';
+import { resolveProgramFile } from '../lab/program/program.ts';
+import { resolveEtcdBinary } from '../lab/servers/binaries.ts';
 
 const root = join(import.meta.dirname, '..');
 const read = (path: string) => readFileSync(join(root, path), 'utf8');

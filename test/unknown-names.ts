@@ -1,6 +1,6 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { load } from 'js-yaml';
-import { catalogue, listNames } from '../scripts/faults/catalogue.ts';
+import { catalogue, listNames } from '../lab/faults/catalogue.ts';
 import { createProgram } from '../src/cli/command-line.ts';
 import { buildConfigSchema } from '../src/cli/options/config-schema.ts';
 import { listSchemaKeys } from '../src/cli/options/config-values.ts';

@@ -28,11 +28,11 @@ jobs:
           node-version: 24
           package-manager-cache: false
       - name: Check the tag against the version and the changelog
-        run: scripts/release.sh "$GITHUB_REF_NAME" --notes
+        run: scripts/release/publish.sh "$GITHUB_REF_NAME" --notes
       - name: Install Go, which builds etcd 3.6 and 3.7 for the tests
         uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version-file: test/lab/servers/3.7/go.mod
+          go-version-file: lab/servers/3.7/go.mod
           cache: false
       - name: Install micromamba, which provides kube-apiserver and actionlint for the tests
         uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
@@ -41,7 +41,7 @@ jobs:
           generate-run-shell: false
       - run: .ci/as-root .ci/run
       - run: .ci/as-root npm run package
-      - run: scripts/release.sh "$GITHUB_REF_NAME" --dry-run
+      - run: scripts/release/publish.sh "$GITHUB_REF_NAME" --dry-run
       - run: .ci/as-root buildah login --username "$GITHUB_ACTOR" --password-stdin ghcr.io <<<"$GH_TOKEN"
         env:
           GH_TOKEN: ${{ github.token }}
@@ -51,6 +51,6 @@ jobs:
           --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
       # This is the only step that cannot be repeated, so it comes last.
       - name: Publish the release
-        run: scripts/release.sh "$GITHUB_REF_NAME"
+        run: scripts/release/publish.sh "$GITHUB_REF_NAME"
         env:
           GH_TOKEN: ${{ github.token }}

@@ -50,14 +50,14 @@ jobs:
         if: inputs.tools
         uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
         with:
-          go-version-file: test/lab/servers/3.7/go.mod
+          go-version-file: lab/servers/3.7/go.mod
           cache: false
       - name: Cache the etcd servers
         if: inputs.tools
         uses: actions/cache@27d5ce7f107fe9357f9df03efb73ab90386fccae # v5.0.5
         with:
           path: ${{ env.ETCDOC_LAB_CACHE }}/3.*
-          key: lab-${{ hashFiles('test/lab/servers/**/go.sum', 'test/lab/servers/go.sh') }}
+          key: lab-${{ hashFiles('lab/servers/**/go.sum', 'lab/servers/go.sh') }}
       - name: Install the packages
         if: inputs.tools
         run: sudo .ci/install

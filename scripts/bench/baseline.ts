@@ -2,11 +2,11 @@ import { execFile } from 'node:child_process';
 import { copyFileSync, existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { resolveCachePath } from '../../test/lab/cache.ts';
-import { removeDirectory } from '../../test/lab/children.ts';
-import { getHostArchitecture } from '../executable.ts';
-import { readReleasedVersions, version } from '../release/released-versions.ts';
-import { step } from '../steps.ts';
+import { removeDirectory } from '../../lab/children.ts';
+import { resolveCachePath } from '../../lab/servers/cache.ts';
+import { getHostArchitecture } from '../build/executable.ts';
+import { readReleasedVersions, version } from '../build/released-versions.ts';
+import { step } from '../shared/steps.ts';
 import { createScratchDirectory } from './bench-lab.ts';
 import { executable } from './program.ts';
 

@@ -1,11 +1,11 @@
 import { mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { removeAtExit } from '../../test/lab/children.ts';
-import { startCluster } from '../../test/lab/cluster.ts';
-import type { LabCluster } from '../../test/lab/lab-cluster.ts';
-import { type Load, startLoad } from '../../test/lab/load.ts';
-import { step } from '../steps.ts';
+import { removeAtExit } from '../../lab/children.ts';
+import { type Load, startLoad } from '../../lab/clients/load.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { step } from '../shared/steps.ts';
 import type { Measurement } from './measurement.ts';
 
 type MemberCount = 3 | 5 | 7;

@@ -1,5 +1,5 @@
-import { startLoad } from '../../test/lab/load.ts';
-import { step } from '../steps.ts';
+import { startLoad } from '../../lab/clients/load.ts';
+import { step } from '../shared/steps.ts';
 import { type BenchLab, buildTopFlags } from './bench-lab.ts';
 import { getMean, type Measurement } from './measurement.ts';
 import { openProbe } from './probe.ts';

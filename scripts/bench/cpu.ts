@@ -1,6 +1,6 @@
 import { execFileSync, spawnSync } from 'node:child_process';
-import type { LabCluster } from '../../test/lab/lab-cluster.ts';
-import { printStatus, step } from '../steps.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { printStatus, step } from '../shared/steps.ts';
 import { baseline, prepareExecutables, prepareRelease } from './baseline.ts';
 import {
   type BenchLab,

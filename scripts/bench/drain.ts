@@ -1,11 +1,11 @@
 import headless from '@xterm/headless';
-import { startCluster } from '../../test/lab/cluster.ts';
-import { createFakeKubernetes, encodeNode, encodeNodeLease, encodePod } from '../../test/lab/kubernetes-nodes.ts';
-import type { LabCluster } from '../../test/lab/lab-cluster.ts';
-import { waitForLeader } from '../../test/lab/leadership.ts';
-import { repeatCall } from '../../test/lab/misbehaving-clients.ts';
-import { eventually, sleep } from '../../test/lab/wait.ts';
-import { step } from '../steps.ts';
+import { createFakeKubernetes, encodeNode, encodeNodeLease, encodePod } from '../../lab/clients/kubernetes-nodes.ts';
+import { repeatCall } from '../../lab/clients/misbehaving-clients.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { waitForLeader } from '../../lab/cluster/leadership.ts';
+import { eventually, sleep } from '../../lab/wait.ts';
+import { step } from '../shared/steps.ts';
 import { buildTopFlags } from './bench-lab.ts';
 import { type Measurement, pickQuantile, toRatio } from './measurement.ts';
 import { openProbe } from './probe.ts';

@@ -1,11 +1,11 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { encodeProtobufObject } from '../../lab/clients/kubernetes-object.ts';
+import { encodeMessage, type Field } from '../../lab/clients/protobuf.ts';
+import { encodeWal, type WalRecordSpec } from '../../lab/files/write-wal.ts';
 import { formatInteger } from '../../src/util/format.ts';
-import { encodeWal, type WalRecordSpec } from '../../test/collector/etcd-files/write-wal.ts';
-import { encodeProtobufObject } from '../../test/lab/kubernetes-object.ts';
-import { encodeMessage, type Field } from '../../test/lab/protobuf.ts';
-import { step } from '../steps.ts';
+import { step } from '../shared/steps.ts';
 import { measureRun } from './measure-run.ts';
 import type { Measurement } from './measurement.ts';
 

@@ -1,5 +1,5 @@
 import { type AddressInfo, createServer } from 'node:net';
-import { sleep } from '../../test/lab/wait.ts';
+import { sleep } from '../../lab/wait.ts';
 import { type BenchLab, buildTopFlags } from './bench-lab.ts';
 import { type Measurement, toRatio } from './measurement.ts';
 import { openProbe } from './probe.ts';

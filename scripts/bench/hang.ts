@@ -1,6 +1,6 @@
-import { sleep } from '../../test/lab/wait.ts';
-import { faults } from '../faults/catalogue.ts';
-import { type ActiveFault, injectFault } from '../faults/fault.ts';
+import { faults } from '../../lab/faults/catalogue.ts';
+import { type ActiveFault, injectFault } from '../../lab/faults/fault.ts';
+import { sleep } from '../../lab/wait.ts';
 import { type BenchLab, buildTopFlags } from './bench-lab.ts';
 import type { Measurement } from './measurement.ts';
 import { openProbe } from './probe.ts';

@@ -1,10 +1,10 @@
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import type { LabMember } from '../../lab/cluster/member.ts';
+import { terminate } from '../../lab/inject/signals.ts';
+import { sleep } from '../../lab/wait.ts';
 import { formatInteger } from '../../src/util/format.ts';
-import { startCluster } from '../../test/lab/cluster.ts';
-import { terminate } from '../../test/lab/faults.ts';
-import type { LabMember } from '../../test/lab/member.ts';
-import { sleep } from '../../test/lab/wait.ts';
-import { keepDataInMemory } from '../data-in-memory.ts';
-import { step } from '../steps.ts';
+import { keepDataInMemory } from '../shared/data-in-memory.ts';
+import { step } from '../shared/steps.ts';
 import { measureRun } from './measure-run.ts';
 import { type Measurement, pickQuantile } from './measurement.ts';
 import { readCpuMs } from './probe.ts';

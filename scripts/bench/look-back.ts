@@ -1,9 +1,9 @@
 import { appendFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { startCluster } from '../../test/lab/cluster.ts';
-import { startKubernetesLoad } from '../../test/lab/kubernetes-load.ts';
-import { eventually, sleep } from '../../test/lab/wait.ts';
-import { step } from '../steps.ts';
+import { startKubernetesLoad } from '../../lab/clients/kubernetes-load.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import { eventually, sleep } from '../../lab/wait.ts';
+import { step } from '../shared/steps.ts';
 import { baseline, prepareExecutables } from './baseline.ts';
 import { buildTopFlags, createScratchDirectory } from './bench-lab.ts';
 import { type Measurement, pickQuantile, toRatio } from './measurement.ts';

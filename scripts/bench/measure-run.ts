@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { step } from '../steps.ts';
+import { step } from '../shared/steps.ts';
 import type { Measurement } from './measurement.ts';
 import { readRss } from './probe.ts';
 import { executable } from './program.ts';

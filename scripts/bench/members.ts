@@ -1,4 +1,4 @@
-import { step } from '../steps.ts';
+import { step } from '../shared/steps.ts';
 import { type BenchLab, buildTopFlags, startBenchCluster, startLightLoad } from './bench-lab.ts';
 import { type Measurement, toRatio } from './measurement.ts';
 import { openProbe } from './probe.ts';

@@ -1,7 +1,7 @@
-import type { LabCluster } from '../../test/lab/lab-cluster.ts';
-import { scrape } from '../../test/lab/scrape.ts';
-import { sleep } from '../../test/lab/wait.ts';
-import { step } from '../steps.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { scrape } from '../../lab/cluster/scrape.ts';
+import { sleep } from '../../lab/wait.ts';
+import { step } from '../shared/steps.ts';
 import { baseline, prepareExecutables } from './baseline.ts';
 import { type BenchLab, buildTopFlags, startBenchCluster, startLightLoad } from './bench-lab.ts';
 import { type Measurement, toRatio } from './measurement.ts';

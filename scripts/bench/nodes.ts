@@ -1,13 +1,13 @@
+import { encodeNode, encodeNodeLease, encodePod } from '../../lab/clients/kubernetes-nodes.ts';
+import { toLabConnection } from '../../lab/cluster/connection.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { waitForLeader } from '../../lab/cluster/leadership.ts';
+import { openReadValues } from '../../lab/cluster/read-values.ts';
+import { readClientTraffic } from '../../lab/cluster/scrape.ts';
 import { readNodes } from '../../src/collector/nodes/read-nodes.ts';
 import { createPoller } from '../../src/collector/poll/poller.ts';
 import type { LocalConnection } from '../../src/collector/wal/local-connection.ts';
-import { toLabConnection } from '../../test/lab/connection.ts';
-import { encodeNode, encodeNodeLease, encodePod } from '../../test/lab/kubernetes-nodes.ts';
-import type { LabCluster } from '../../test/lab/lab-cluster.ts';
-import { waitForLeader } from '../../test/lab/leadership.ts';
-import { openReadValues } from '../../test/lab/read-values.ts';
-import { readClientTraffic } from '../../test/lab/scrape.ts';
-import { step } from '../steps.ts';
+import { step } from '../shared/steps.ts';
 import type { BenchLab } from './bench-lab.ts';
 import type { Measurement } from './measurement.ts';
 

@@ -1,5 +1,5 @@
 import { spawn } from 'node:child_process';
-import { buildExecutableIfStale } from '../fresh-build.ts';
+import { buildExecutableIfStale } from '../build/fresh-build.ts';
 
 /** The executable to measure. */
 export const executable = process.env.ETCDOC_TESTED_PROGRAM || (await buildExecutableIfStale());

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
-import { faults } from '../faults/catalogue.ts';
-import { injectFault } from '../faults/fault.ts';
+import { faults } from '../../lab/faults/catalogue.ts';
+import { injectFault } from '../../lab/faults/fault.ts';
 import { type BenchLab, buildEndpointFlags } from './bench-lab.ts';
 import { type Measurement, toRatio } from './measurement.ts';
 import { executable, timeCommand, timeInterleaved } from './program.ts';

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { step } from '../steps.ts';
+import { step } from '../shared/steps.ts';
 import { baseline, prepareExecutables } from './baseline.ts';
 import { createScratchDirectory } from './bench-lab.ts';
 import { kubernetesRecording, writeLongRecording } from './long-recording.ts';

@@ -1,8 +1,8 @@
-import type { LabCluster } from '../../test/lab/lab-cluster.ts';
-import type { LabMember } from '../../test/lab/member.ts';
-import { scrape } from '../../test/lab/scrape.ts';
-import { sleep } from '../../test/lab/wait.ts';
-import { step } from '../steps.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import type { LabMember } from '../../lab/cluster/member.ts';
+import { scrape } from '../../lab/cluster/scrape.ts';
+import { sleep } from '../../lab/wait.ts';
+import { step } from '../shared/steps.ts';
 import { type BenchLab, buildTopFlags } from './bench-lab.ts';
 import type { Measurement } from './measurement.ts';
 import { openProbe } from './probe.ts';

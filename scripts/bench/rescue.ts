@@ -1,8 +1,8 @@
-import { startCluster } from '../../test/lab/cluster.ts';
-import type { LabCluster } from '../../test/lab/lab-cluster.ts';
-import { waitForLeader } from '../../test/lab/leadership.ts';
-import { sleep } from '../../test/lab/wait.ts';
-import { step } from '../steps.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { waitForLeader } from '../../lab/cluster/leadership.ts';
+import { sleep } from '../../lab/wait.ts';
+import { step } from '../shared/steps.ts';
 import { buildEndpointFlags } from './bench-lab.ts';
 import { type Measurement, toRatio } from './measurement.ts';
 import { executable, timeCommand } from './program.ts';

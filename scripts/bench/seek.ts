@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import xterm from '@xterm/headless';
-import { sleep } from '../../test/lab/wait.ts';
-import { step } from '../steps.ts';
+import { sleep } from '../../lab/wait.ts';
+import { step } from '../shared/steps.ts';
 import { baseline, prepareExecutables } from './baseline.ts';
 import { createScratchDirectory } from './bench-lab.ts';
 import { hourMs, writeLongRecording } from './long-recording.ts';

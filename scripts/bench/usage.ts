@@ -1,4 +1,4 @@
-import { sleep } from '../../test/lab/wait.ts';
+import { sleep } from '../../lab/wait.ts';
 import type { Probe } from './probe.ts';
 
 /** The default interval of `top`. */

@@ -1,9 +1,9 @@
-import { startCluster } from '../../test/lab/cluster.ts';
-import { encodeProtobufObject } from '../../test/lab/kubernetes-object.ts';
-import type { LabMember } from '../../test/lab/member.ts';
-import { sleep } from '../../test/lab/wait.ts';
-import { keepDataInMemory } from '../data-in-memory.ts';
-import { step } from '../steps.ts';
+import { encodeProtobufObject } from '../../lab/clients/kubernetes-object.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import type { LabMember } from '../../lab/cluster/member.ts';
+import { sleep } from '../../lab/wait.ts';
+import { keepDataInMemory } from '../shared/data-in-memory.ts';
+import { step } from '../shared/steps.ts';
 import { buildEndpointFlags, buildTopFlags, createScratchDirectory } from './bench-lab.ts';
 import { type Measurement, pickQuantile } from './measurement.ts';
 import { openProbe } from './probe.ts';

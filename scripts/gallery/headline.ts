@@ -1,5 +1,5 @@
-import { eventually } from '../../test/lab/wait.ts';
-import type { Terminal } from '../../test/terminal/terminal.ts';
+import type { Terminal } from '../../lab/terminal/terminal.ts';
+import { eventually } from '../../lab/wait.ts';
 import { extractHeadline } from '../picture/top.ts';
 
 /** `at` is the `performance.now()` time at which the headline appeared. */

@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { findByName, type GalleryFault, galleryFaults, listNames } from '../faults/catalogue.ts';
+import { findByName, type GalleryFault, galleryFaults, listNames } from '../../lab/faults/catalogue.ts';
 import type { Appearance } from '../picture/canvas.ts';
 import type { Size } from '../picture/top.ts';
 

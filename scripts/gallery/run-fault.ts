@@ -1,12 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
+import { startKubernetesLoad } from '../../lab/clients/kubernetes-load.ts';
+import { startLoad } from '../../lab/clients/load.ts';
+import type { GalleryFault } from '../../lab/faults/catalogue.ts';
+import { type ActiveFault, healthyHeadline, injectFault, startFaultCluster } from '../../lab/faults/fault.ts';
+import type { Terminal } from '../../lab/terminal/terminal.ts';
+import { sleep } from '../../lab/wait.ts';
 import { defaultIntervalSeconds } from '../../src/model/core/option-values.ts';
-import { startKubernetesLoad } from '../../test/lab/kubernetes-load.ts';
-import { startLoad } from '../../test/lab/load.ts';
-import { sleep } from '../../test/lab/wait.ts';
-import type { Terminal } from '../../test/terminal/terminal.ts';
 import { buildTopFlags } from '../bench/bench-lab.ts';
-import type { GalleryFault } from '../faults/catalogue.ts';
-import { type ActiveFault, healthyHeadline, injectFault, startFaultCluster } from '../faults/fault.ts';
 import { closeTop, openTop } from '../picture/top.ts';
 import { findStreakStart, type HeadlineChange, type HeadlineWatch, watchHeadline } from './headline.ts';
 import type { Look } from './options.ts';

@@ -1,11 +1,16 @@
+import { startLoad } from '../../lab/clients/load.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import type { Incident } from '../../lab/faults/catalogue.ts';
+import {
+  createCauseTracker,
+  type Detection,
+  recoveryEndMark,
+  recoveryStartMark,
+} from '../../lab/faults/cause-tracker.ts';
+import { defaultSettleSeconds, injectFault, startFaultCluster } from '../../lab/faults/fault.ts';
+import { eventually, sleep } from '../../lab/wait.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
-import type { LabCluster } from '../../test/lab/lab-cluster.ts';
-import { startLoad } from '../../test/lab/load.ts';
-import { eventually, sleep } from '../../test/lab/wait.ts';
-import type { Incident } from '../faults/catalogue.ts';
-import { defaultSettleSeconds, injectFault, startFaultCluster } from '../faults/fault.ts';
 import { startRecording } from '../recordings/recorder.ts';
-import { createCauseTracker, type Detection, recoveryEndMark, recoveryStartMark } from './cause-tracker.ts';
 
 type Outcome = Detection & { readonly seconds: number | undefined };
 

@@ -3,9 +3,9 @@ import { chmod, mkdir, mkdtemp, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { gzipSync } from 'node:zlib';
-import type { Architecture } from '../executable.ts';
+import type { Architecture } from '../build/executable.ts';
+import { debianScripts, rpmScripts } from '../build/maintainer-scripts.ts';
 import { type InstallPaths, listPackageFiles, type PackageFile, type Release } from './contents.ts';
-import { debianScripts, rpmScripts } from './maintainer-scripts.ts';
 import { setTimes, stageFiles } from './tree.ts';
 
 export type PackageInput = Release & {

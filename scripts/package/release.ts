@@ -3,10 +3,10 @@ import { createReadStream } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { type Architecture, type BuildOptions, buildExecutable, describeBuild } from '../executable.ts';
-import { readRuntimeVersions, runtimeParts } from '../runtime-parts.ts';
-import { step } from '../steps.ts';
-import { listBundledPackages, renderExecutableNotices } from '../third-party-notices.ts';
+import { type Architecture, type BuildOptions, buildExecutable, describeBuild } from '../build/executable.ts';
+import { readRuntimeVersions, runtimeParts } from '../build/runtime-parts.ts';
+import { listBundledPackages, renderExecutableNotices } from '../build/third-party-notices.ts';
+import { step } from '../shared/steps.ts';
 import { buildPackage, formats } from './formats.ts';
 import { buildSbom } from './sbom.ts';
 

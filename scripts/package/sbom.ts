@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { Enums, Models, Serialize, Spec, Validation } from '@cyclonedx/cyclonedx-library';
 import type { Metafile } from 'esbuild';
-import { type RuntimePart, runtimeParts } from '../runtime-parts.ts';
-import { type BundledPackage, listBundledModules, listBundledPackages } from '../third-party-notices.ts';
+import { type RuntimePart, runtimeParts } from '../build/runtime-parts.ts';
+import { type BundledPackage, listBundledModules, listBundledPackages } from '../build/third-party-notices.ts';
 
 const root = join(import.meta.dirname, '../..');
 

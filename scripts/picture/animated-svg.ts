@@ -1,5 +1,5 @@
+import { terminalThemes } from '../../lab/terminal/colors.ts';
 import { type Appearance, getCanvasWidth, padding, renderCanvas, type Screen } from './canvas.ts';
-import { terminalThemes } from './colors.ts';
 import { cell } from './mark.ts';
 import { formatSvgNumber } from './paths.ts';
 import { renderRowSvg } from './row-svg.ts';

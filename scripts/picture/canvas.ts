@@ -1,6 +1,6 @@
-import type { Cell } from '../../test/terminal/terminal.ts';
-import { escapeXml } from '../escape-xml.ts';
-import { terminalThemes } from './colors.ts';
+import { terminalThemes } from '../../lab/terminal/colors.ts';
+import type { Cell } from '../../lab/terminal/terminal.ts';
+import { escapeXml } from './escape-xml.ts';
 import { cell } from './mark.ts';
 import { pathStyle } from './paths.ts';
 

@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { type ClientHttp2Session, connect } from 'node:http2';
-import { encodeProtobufObject } from '../../test/lab/kubernetes-object.ts';
-import type { LabCluster } from '../../test/lab/lab-cluster.ts';
-import { waitForLeader } from '../../test/lab/leadership.ts';
-import { pickMember } from '../../test/lab/misbehaving-clients.ts';
-import { encodeMessage } from '../../test/lab/protobuf.ts';
-import { sleep } from '../../test/lab/wait.ts';
+import { encodeProtobufObject } from '../../lab/clients/kubernetes-object.ts';
+import { pickMember } from '../../lab/clients/misbehaving-clients.ts';
+import { encodeMessage } from '../../lab/clients/protobuf.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { waitForLeader } from '../../lab/cluster/leadership.ts';
+import { sleep } from '../../lab/wait.ts';
 
 // Imitates the API servers of a Kubernetes cluster with 40 nodes. etcd's figures under this load are real.
 

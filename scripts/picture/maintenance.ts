@@ -1,11 +1,11 @@
-import { createFakeKubernetes } from '../../test/lab/kubernetes-nodes.ts';
-import type { LabCluster } from '../../test/lab/lab-cluster.ts';
-import { waitForLeader } from '../../test/lab/leadership.ts';
-import { isRunning, type LabMember } from '../../test/lab/member.ts';
-import { sleep } from '../../test/lab/wait.ts';
-import type { Terminal } from '../../test/terminal/terminal.ts';
-import { faults } from '../faults/catalogue.ts';
-import { injectFault, listOthers } from '../faults/fault.ts';
+import { createFakeKubernetes } from '../../lab/clients/kubernetes-nodes.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { waitForLeader } from '../../lab/cluster/leadership.ts';
+import { isRunning, type LabMember } from '../../lab/cluster/member.ts';
+import { faults } from '../../lab/faults/catalogue.ts';
+import { injectFault, listOthers } from '../../lab/faults/fault.ts';
+import type { Terminal } from '../../lab/terminal/terminal.ts';
+import { sleep } from '../../lab/wait.ts';
 
 /** The steps of one node's reboot. Each resolves when the screen allows the next one. */
 export type NodeReboot = {

@@ -1,9 +1,9 @@
 import { renderToString } from 'ink';
+import { makeFakeHost } from '../../lab/samples/screen-host.ts';
 import type { Monitor } from '../../src/model/monitor.ts';
 import { Dashboard } from '../../src/ui/dashboard.tsx';
 import { buildFrame } from '../../src/ui/frame.ts';
 import { initialState } from '../../src/ui/state.ts';
-import { makeFakeHost } from '../../test/ui/host.ts';
 import type { Appearance } from './canvas.ts';
 import type { Size } from './top.ts';
 

@@ -1,12 +1,12 @@
 import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { startApiServer } from '../../test/lab/api-server.ts';
-import type { LabCluster } from '../../test/lab/lab-cluster.ts';
-import { sleep } from '../../test/lab/wait.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { startApiServer } from '../../lab/fakes/api-server.ts';
+import { startFaultCluster } from '../../lab/faults/fault.ts';
+import { sleep } from '../../lab/wait.ts';
 import { buildTopFlags } from '../bench/bench-lab.ts';
-import { canKeepDataInMemory } from '../data-in-memory.ts';
-import { startFaultCluster } from '../faults/fault.ts';
-import { printStatus, step } from '../steps.ts';
+import { canKeepDataInMemory } from '../shared/data-in-memory.ts';
+import { printStatus, step } from '../shared/steps.ts';
 import { seedCluster, startClusterLoad } from './cluster-load.ts';
 import type { Script } from './scenes.ts';
 import { closeTop, openTop } from './top.ts';

@@ -1,6 +1,6 @@
-import type { Cell } from '../../test/terminal/terminal.ts';
-import { escapeXml } from '../escape-xml.ts';
-import { blendColors, resolveColor, type TerminalTheme } from './colors.ts';
+import { blendColors, resolveColor, type TerminalTheme } from '../../lab/terminal/colors.ts';
+import type { Cell } from '../../lab/terminal/terminal.ts';
+import { escapeXml } from './escape-xml.ts';
 import { box, cell, type Mark } from './mark.ts';
 import { createPathBuilder } from './paths.ts';
 import { findMarks } from './shapes.ts';

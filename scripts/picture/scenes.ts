@@ -1,10 +1,10 @@
+import { createFakeKubernetes } from '../../lab/clients/kubernetes-nodes.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { faults } from '../../lab/faults/catalogue.ts';
+import { healthyHeadline, injectFault } from '../../lab/faults/fault.ts';
+import type { Terminal } from '../../lab/terminal/terminal.ts';
+import { sleep } from '../../lab/wait.ts';
 import type { CauseId } from '../../src/model/view/cause.ts';
-import { createFakeKubernetes } from '../../test/lab/kubernetes-nodes.ts';
-import type { LabCluster } from '../../test/lab/lab-cluster.ts';
-import { sleep } from '../../test/lab/wait.ts';
-import type { Terminal } from '../../test/terminal/terminal.ts';
-import { faults } from '../faults/catalogue.ts';
-import { healthyHeadline, injectFault } from '../faults/fault.ts';
 import type { ClusterLoad } from './cluster-load.ts';
 import { playMaintenance, startKubelets } from './maintenance.ts';
 import { extractHeadline, type Size } from './top.ts';

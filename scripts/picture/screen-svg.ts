@@ -1,6 +1,6 @@
-import type { Terminal } from '../../test/terminal/terminal.ts';
+import { terminalThemes } from '../../lab/terminal/colors.ts';
+import type { Terminal } from '../../lab/terminal/terminal.ts';
 import { type Appearance, padding, renderCanvas, type Screen } from './canvas.ts';
-import { terminalThemes } from './colors.ts';
 import { cell } from './mark.ts';
 import { renderRowSvg } from './row-svg.ts';
 

@@ -1,8 +1,8 @@
-import { sleep } from '../../test/lab/wait.ts';
-import { openTerminal, type Terminal } from '../../test/terminal/terminal.ts';
-import { programFile } from '../fresh-build.ts';
+import { terminalThemes } from '../../lab/terminal/colors.ts';
+import { openTerminal, type Terminal } from '../../lab/terminal/terminal.ts';
+import { sleep } from '../../lab/wait.ts';
+import { programFile } from '../build/fresh-build.ts';
 import type { Appearance } from './canvas.ts';
-import { terminalThemes } from './colors.ts';
 
 export type Size = { readonly columns: number; readonly rows: number };
 

@@ -1,10 +1,10 @@
-import { createFakeKubernetes } from '../../test/lab/kubernetes-nodes.ts';
-import type { LabCluster } from '../../test/lab/lab-cluster.ts';
-import { moveLeader } from '../../test/lab/leadership.ts';
-import type { LabMember } from '../../test/lab/member.ts';
-import { sleep } from '../../test/lab/wait.ts';
-import { faults } from '../faults/catalogue.ts';
-import { healthyHeadline, injectFault } from '../faults/fault.ts';
+import { createFakeKubernetes } from '../../lab/clients/kubernetes-nodes.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { moveLeader } from '../../lab/cluster/leadership.ts';
+import type { LabMember } from '../../lab/cluster/member.ts';
+import { faults } from '../../lab/faults/catalogue.ts';
+import { healthyHeadline, injectFault } from '../../lab/faults/fault.ts';
+import { sleep } from '../../lab/wait.ts';
 import { planNodeReboot, rebootMs, startKubelets } from '../picture/maintenance.ts';
 import { type Script, type Stage, waitForHeadline } from '../picture/scenes.ts';
 

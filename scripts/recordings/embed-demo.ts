@@ -1,6 +1,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { brotliCompressSync } from 'node:zlib';
+import { listPrivateStrings } from '../../lab/files/private-strings.ts';
 import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import { formatRecording } from '../../src/collector/recording/recorder.ts';
 import { defaultWindowSeconds } from '../../src/model/core/option-values.ts';
@@ -8,7 +9,6 @@ import { createMonitor } from '../../src/model/monitor.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import { getRecordingFile, readMomentTimes } from '../picture/record-scenes.ts';
 import { demoScript } from './demo-script.ts';
-import { listPrivateStrings } from './private-strings.ts';
 
 /** Converts the run in `directory` to the file that the program embeds. Throws if the run is not fit to publish. */
 export async function embedDemo(directory: string, target: string): Promise<void> {

@@ -1,12 +1,12 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { listPrivateStrings } from '../../lab/files/private-strings.ts';
 import { createPoller } from '../../src/collector/poll/poller.ts';
 import { openRecorder } from '../../src/collector/recording/recorder.ts';
 import type { Connection } from '../../src/collector/transport/connection.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
-import type { LabCluster } from '../../test/lab/lab-cluster.ts';
-import { listPrivateStrings } from './private-strings.ts';
 
 type RecordingOptions = Pick<Connection, 'endpoints' | 'hasExplicitEndpoints'> & {
   readonly metricsUrls?: readonly string[] | undefined;

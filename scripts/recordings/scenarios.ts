@@ -1,9 +1,9 @@
-import type { LabCluster } from '../../test/lab/lab-cluster.ts';
-import { pickFollower, waitForLeader } from '../../test/lab/leadership.ts';
-import { startLoad } from '../../test/lab/load.ts';
-import { sleep } from '../../test/lab/wait.ts';
-import { catalogue, faults, listNames, type NamedFault } from '../faults/catalogue.ts';
-import { type Fault, injectFault, type RecordingPlan, startFaultCluster } from '../faults/fault.ts';
+import { startLoad } from '../../lab/clients/load.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { pickFollower, waitForLeader } from '../../lab/cluster/leadership.ts';
+import { catalogue, faults, listNames, type NamedFault } from '../../lab/faults/catalogue.ts';
+import { type Fault, injectFault, type RecordingPlan, startFaultCluster } from '../../lab/faults/fault.ts';
+import { sleep } from '../../lab/wait.ts';
 import { startRecording } from './recorder.ts';
 
 /** A timeline of faults that is recorded from start to end. */

@@ -1,4 +1,6 @@
 import { fileURLToPath } from 'node:url';
+import { makeDaemonState, zeroTotals } from '../../lab/samples/daemon-states.ts';
+import { makeWrites } from '../../lab/samples/samples.ts';
 import { parseConfig } from '../../src/cli/options/parse-config.ts';
 import { readThresholds } from '../../src/cli/options/thresholds.ts';
 import { readSamples } from '../../src/collector/recording/read-samples.ts';
@@ -8,8 +10,6 @@ import { createMonitor } from '../../src/model/monitor.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
 import type { ExportedFamily } from '../../src/report/metrics/metric-family.ts';
 import { buildViewFamilies } from '../../src/report/metrics/view-families.ts';
-import { makeDaemonState, zeroTotals } from '../../test/daemon/http/daemon-states.ts';
-import { makeWrites } from '../../test/model/samples.ts';
 
 /** `cluster` describes etcd, and `daemon` describes etcdoc itself. */
 type ExportedFamilies = Readonly<Record<'cluster' | 'daemon', readonly ExportedFamily[]>>;

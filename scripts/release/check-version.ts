@@ -1,4 +1,4 @@
-import { requireRecordedRelease } from './released-versions.ts';
+import { requireRecordedRelease } from '../build/released-versions.ts';
 
 // npm runs this before `npm publish`.
 await requireRecordedRelease();

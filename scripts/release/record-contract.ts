@@ -1,13 +1,13 @@
 import { cpSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { startCluster } from '../../test/lab/cluster.ts';
-import type { Contract } from '../../test/released/probes/contract.ts';
-import { type Part, probes } from '../../test/released/probes/parts.ts';
-import { renderThresholdConfig } from '../../test/released/probes/thresholds.ts';
-import { locateRecord } from '../../test/released/records.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import type { Contract } from '../../lab/contract/contract.ts';
+import { type Part, probes } from '../../lab/contract/parts.ts';
+import { locateRecord } from '../../lab/contract/records.ts';
+import { renderThresholdConfig } from '../../lab/contract/thresholds.ts';
+import { shippedFolders } from '../build/shipped-hashes.ts';
 import { configExample } from '../package/config-example.ts';
-import { step } from '../steps.ts';
-import { shippedFolders } from './shipped-hashes.ts';
+import { step } from '../shared/steps.ts';
 import { writeUserFiles } from './user-files.ts';
 
 const root = join(import.meta.dirname, '../..');

@@ -1,15 +1,15 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { runProgram } from '../../test/cli/program.ts';
-import { startCluster } from '../../test/lab/cluster.ts';
-import { restart, terminate } from '../../test/lab/faults.ts';
-import { startKubernetesLoad } from '../../test/lab/kubernetes-load.ts';
-import { createFakeKubernetes } from '../../test/lab/kubernetes-nodes.ts';
-import type { LabCluster } from '../../test/lab/lab-cluster.ts';
-import { eventually } from '../../test/lab/wait.ts';
-import { locateOwnFiles } from '../../test/released/probes/own-files.ts';
-import { openProgram } from '../../test/terminal/program.ts';
+import { startKubernetesLoad } from '../../lab/clients/kubernetes-load.ts';
+import { createFakeKubernetes } from '../../lab/clients/kubernetes-nodes.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { locateOwnFiles } from '../../lab/contract/own-files.ts';
+import { restart, terminate } from '../../lab/inject/signals.ts';
+import { runProgram } from '../../lab/program/program.ts';
+import { openProgram } from '../../lab/terminal/program.ts';
+import { eventually } from '../../lab/wait.ts';
 
 /** The part of the config file that users write by hand. */
 const customConfig = `metrics:

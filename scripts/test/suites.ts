@@ -1,8 +1,8 @@
 import { spawnSync } from 'node:child_process';
-import { type EtcdVersion, findEtcdBinary, resolveEtcdBinary } from '../../test/lab/binaries.ts';
-import { goReleases, readPinnedVersion } from '../../test/lab/go-servers.ts';
-import { provideEtcd } from '../provide-etcd.ts';
-import { printStatus, step } from '../steps.ts';
+import { type EtcdVersion, findEtcdBinary, resolveEtcdBinary } from '../../lab/servers/binaries.ts';
+import { goReleases, readPinnedVersion } from '../../lab/servers/go-servers.ts';
+import { provideEtcd } from '../shared/provide-etcd.ts';
+import { printStatus, step } from '../shared/steps.ts';
 
 /** One vitest process. The projects are defined in vitest.config.ts. */
 export type Run = { readonly project: string; readonly env?: Readonly<Record<string, string>> };

@@ -1,13 +1,13 @@
 // @module-tag safety
 
 import { expect, test } from 'vitest';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import { toLabConnection } from '../../lab/cluster/connection.ts';
+import { moveLeader, waitForLeader } from '../../lab/cluster/leadership.ts';
+import { addMember } from '../../lab/cluster/membership.ts';
 import type { ActionEvent } from '../../src/actions/model/outcome.ts';
 import type { ActionPlan } from '../../src/actions/model/plan.ts';
 import { runPlan } from '../../src/actions/run-action.ts';
-import { startCluster } from '../lab/cluster.ts';
-import { toLabConnection } from '../lab/connection.ts';
-import { moveLeader, waitForLeader } from '../lab/leadership.ts';
-import { addMember } from '../lab/membership.ts';
 
 const plan: ActionPlan = {
   action: 'compact',

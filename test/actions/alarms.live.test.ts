@@ -1,9 +1,9 @@
 // @module-tag safety
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { startCluster } from '../lab/cluster.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
-import { waitForLeader } from '../lab/leadership.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { waitForLeader } from '../../lab/cluster/leadership.ts';
 import { createClusterRunner } from './cluster-runner.ts';
 
 /** The member id that etcd puts in a CORRUPT alarm that belongs to no member. */

@@ -1,12 +1,12 @@
 // @module-tag safety
 
 import { expect, test } from 'vitest';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import { toLabConnection } from '../../lab/cluster/connection.ts';
+import { startTcpProxy } from '../../lab/inject/forward.ts';
 import type { ActionResult } from '../../src/actions/model/outcome.ts';
 import { planCompaction } from '../../src/actions/model/single-step.ts';
 import { prepareAction } from '../../src/actions/run-action.ts';
-import { startCluster } from '../lab/cluster.ts';
-import { toLabConnection } from '../lab/connection.ts';
-import { startTcpProxy } from '../lab/forward.ts';
 
 test('a plan confirmed for one cluster does not run on another at the same address', async () => {
   const [first, second] = await Promise.all([startCluster(), startCluster()]);

@@ -2,9 +2,9 @@ import { execFile } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { type ProcessResult, type RunOptions, runProgram } from '../cli/program.ts';
-import { resolveEtcdBinary } from '../lab/binaries.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { type ProcessResult, type RunOptions, runProgram } from '../../lab/program/program.ts';
+import { resolveEtcdBinary } from '../../lab/servers/binaries.ts';
 
 /** One entry of `etcdctl endpoint status -w json`. */
 export type EndpointStatus = {

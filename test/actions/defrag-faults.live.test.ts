@@ -2,14 +2,14 @@
 
 import { spawn } from 'node:child_process';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { resolveProgramCommand } from '../cli/program.ts';
-import { startCluster } from '../lab/cluster.ts';
-import { kill9, pause, restart, resume } from '../lab/faults.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
-import { moveLeader, waitForLeader } from '../lab/leadership.ts';
-import type { LabMember } from '../lab/member.ts';
-import { slowDownDisk } from '../lab/slow-disk.ts';
-import { eventually } from '../lab/wait.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { moveLeader, waitForLeader } from '../../lab/cluster/leadership.ts';
+import type { LabMember } from '../../lab/cluster/member.ts';
+import { kill9, pause, restart, resume } from '../../lab/inject/signals.ts';
+import { slowDownDisk } from '../../lab/inject/slow-disk.ts';
+import { resolveProgramCommand } from '../../lab/program/program.ts';
+import { eventually } from '../../lab/wait.ts';
 import { createClusterRunner, leaveUnusedSpace, listDefragmentedMembers } from './cluster-runner.ts';
 
 let cluster: LabCluster;

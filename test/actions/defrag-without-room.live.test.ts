@@ -4,12 +4,12 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, mkdirSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startCluster } from '../lab/cluster.ts';
-import { restart, terminate } from '../lab/faults.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
-import { isRunning, type LabMember } from '../lab/member.ts';
-import { fillQuotaUpTo } from '../lab/quota.ts';
-import { eventually } from '../lab/wait.ts';
+import { fillQuotaUpTo } from '../../lab/clients/quota.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { isRunning, type LabMember } from '../../lab/cluster/member.ts';
+import { restart, terminate } from '../../lab/inject/signals.ts';
+import { eventually } from '../../lab/wait.ts';
 import { runWithShortTimings } from '../scenarios/with-short-timings.ts';
 import { createClusterRunner, listDefragmentedMembers } from './cluster-runner.ts';
 

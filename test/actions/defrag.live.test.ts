@@ -1,12 +1,12 @@
 // @module-tag safety
 
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { startCluster } from '../lab/cluster.ts';
-import { startTcpProxy } from '../lab/forward.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
-import { waitForLeader } from '../lab/leadership.ts';
-import { startLoad } from '../lab/load.ts';
-import { addLearner, removeMember } from '../lab/membership.ts';
+import { startLoad } from '../../lab/clients/load.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { waitForLeader } from '../../lab/cluster/leadership.ts';
+import { addLearner, removeMember } from '../../lab/cluster/membership.ts';
+import { startTcpProxy } from '../../lab/inject/forward.ts';
 import { createClusterRunner, leaveUnusedSpace, listDefragmentedMembers } from './cluster-runner.ts';
 
 let cluster: LabCluster;

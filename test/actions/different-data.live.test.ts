@@ -1,11 +1,11 @@
 // @module-tag safety
 
 import { expect, onTestFinished, test } from 'vitest';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import { waitForLeader } from '../../lab/cluster/leadership.ts';
+import { addMember, removeMember } from '../../lab/cluster/membership.ts';
+import { restart } from '../../lab/inject/signals.ts';
 import { retryUntilPassing } from '../cli/check/run-check.ts';
-import { startCluster } from '../lab/cluster.ts';
-import { restart } from '../lab/faults.ts';
-import { waitForLeader } from '../lab/leadership.ts';
-import { addMember, removeMember } from '../lab/membership.ts';
 import { createClusterRunner } from './cluster-runner.ts';
 
 test('the CORRUPT alarm stays until the diverged member is replaced', async () => {

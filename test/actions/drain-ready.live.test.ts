@@ -1,10 +1,10 @@
 // @module-tag safety
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startCluster } from '../lab/cluster.ts';
-import { kill9, restart } from '../lab/faults.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
-import { waitForLeader } from '../lab/leadership.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { waitForLeader } from '../../lab/cluster/leadership.ts';
+import { kill9, restart } from '../../lab/inject/signals.ts';
 import { createClusterRunner } from './cluster-runner.ts';
 
 const startedAt = performance.now();

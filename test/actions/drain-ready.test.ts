@@ -1,9 +1,9 @@
 import { describe, expect, test, vi } from 'vitest';
+import { makePage, startTimeMs, toMemberId } from '../../lab/samples/samples.ts';
 import { planDrainReady, planRelease, planWaitForRestart } from '../../src/actions/model/drain-ready.ts';
 import { EtcdError } from '../../src/collector/transport/etcd-error.ts';
 import { makePeersPage } from '../model/causes/views.ts';
 import { type Cluster, fiveMembers, makeAlarmErrors } from '../model/maintenance/member-states.ts';
-import { makePage, startTimeMs, toMemberId } from '../model/samples.ts';
 import { failWithTimeout, finish, planFor, runAction, sleep, startAction, startFakeCluster } from './fake-cluster.ts';
 
 const planDrain = (name: string, timeoutSeconds = 60, isConfirmed = false) =>

@@ -3,14 +3,14 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import { toLabConnection } from '../../lab/cluster/connection.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { openProgram } from '../../lab/terminal/program.ts';
+import { eventually } from '../../lab/wait.ts';
 import type { ActionResult } from '../../src/actions/model/outcome.ts';
 import type { ActionPlan } from '../../src/actions/model/plan.ts';
 import { runPlan } from '../../src/actions/run-action.ts';
-import { startCluster } from '../lab/cluster.ts';
-import { toLabConnection } from '../lab/connection.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
-import { eventually } from '../lab/wait.ts';
-import { openProgram } from '../terminal/program.ts';
 import { createClusterRunner } from './cluster-runner.ts';
 
 let cluster: LabCluster;

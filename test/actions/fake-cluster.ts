@@ -1,4 +1,6 @@
 import { onTestFinished, vi } from 'vitest';
+import { toLabConnection } from '../../lab/cluster/connection.ts';
+import { makeWrites, startTimeMs, toMemberId } from '../../lab/samples/samples.ts';
 import type { ActionOptions } from '../../src/actions/action-context.ts';
 import { planDefragmentation } from '../../src/actions/model/defrag.ts';
 import type { ActionResult } from '../../src/actions/model/outcome.ts';
@@ -10,9 +12,7 @@ import { createMonitor } from '../../src/model/monitor.ts';
 import type { MaintenanceLock } from '../../src/model/sample/lock-sample.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import type { ClusterView, MemberView } from '../../src/model/view/view.ts';
-import { toLabConnection } from '../lab/connection.ts';
 import { buildSample, type Cluster } from '../model/maintenance/member-states.ts';
-import { makeWrites, startTimeMs, toMemberId } from '../model/samples.ts';
 
 const io = {
   watchMembers: vi.fn<ActionIo['watchMembers']>(),

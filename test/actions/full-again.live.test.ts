@@ -1,9 +1,9 @@
 // @module-tag safety
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startCluster } from '../lab/cluster.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
-import { eventually, sleep } from '../lab/wait.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { eventually, sleep } from '../../lab/wait.ts';
 import { createClusterRunner } from './cluster-runner.ts';
 
 let cluster: LabCluster;

@@ -1,10 +1,10 @@
 // @module-tag safety
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startCluster } from '../lab/cluster.ts';
-import { restart } from '../lab/faults.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
-import { fillQuota } from '../lab/quota.ts';
+import { fillQuota } from '../../lab/clients/quota.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { restart } from '../../lab/inject/signals.ts';
 import { runWithShortTimings } from '../scenarios/with-short-timings.ts';
 import { createClusterRunner, listDefragmentedMembers } from './cluster-runner.ts';
 

@@ -1,10 +1,10 @@
 // @module-tag safety
 
 import { expect, onTestFinished, test } from 'vitest';
-import { startCluster } from '../lab/cluster.ts';
-import { eventually } from '../lab/wait.ts';
-import { installPrograms } from '../scenarios/install-programs.ts';
-import { runShellLine } from '../scenarios/run-shell-line.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import { installPrograms } from '../../lab/hosts/install-programs.ts';
+import { runShellLine } from '../../lab/hosts/run-shell-line.ts';
+import { eventually } from '../../lab/wait.ts';
 import { runWithShortTimings } from '../scenarios/with-short-timings.ts';
 import { createClusterRunner } from './cluster-runner.ts';
 

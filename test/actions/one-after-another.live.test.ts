@@ -1,9 +1,9 @@
 // @module-tag safety
 
 import { afterEach, expect, test } from 'vitest';
-import { startCluster } from '../lab/cluster.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
-import { fillQuota } from '../lab/quota.ts';
+import { fillQuota } from '../../lab/clients/quota.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
 import { runWithShortTimings } from '../scenarios/with-short-timings.ts';
 import { assertSerialDefrags, createClusterRunner, leaveUnusedSpace } from './cluster-runner.ts';
 

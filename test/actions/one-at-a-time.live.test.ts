@@ -1,8 +1,8 @@
 // @module-tag safety
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startCluster } from '../lab/cluster.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
 import { assertSerialDefrags, createClusterRunner, leaveUnusedSpace } from './cluster-runner.ts';
 
 let cluster: LabCluster;

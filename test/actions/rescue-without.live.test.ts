@@ -1,13 +1,13 @@
 // @module-tag safety
 
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
-import type { RunOptions } from '../cli/program.ts';
-import { startCluster } from '../lab/cluster.ts';
-import { kill9, restart } from '../lab/faults.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
-import { pickFollower } from '../lab/leadership.ts';
-import type { LabMember } from '../lab/member.ts';
-import { eventually } from '../lab/wait.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { pickFollower } from '../../lab/cluster/leadership.ts';
+import type { LabMember } from '../../lab/cluster/member.ts';
+import { kill9, restart } from '../../lab/inject/signals.ts';
+import type { RunOptions } from '../../lab/program/program.ts';
+import { eventually } from '../../lab/wait.ts';
 import { runWithShortTimings } from '../scenarios/with-short-timings.ts';
 import { createClusterRunner, listDefragmentedMembers } from './cluster-runner.ts';
 

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
+import { makePage } from '../../lab/samples/samples.ts';
 import { isPlan } from '../../src/actions/model/plan.ts';
 import { planRescue } from '../../src/actions/model/rescue.ts';
 import type { MakePlan } from '../../src/actions/run-action.ts';
 import { makeAlarmErrors } from '../model/maintenance/member-states.ts';
-import { makePage } from '../model/samples.ts';
 import { runAction, startFakeCluster } from './fake-cluster.ts';
 
 const gibibyte = 2 ** 30;

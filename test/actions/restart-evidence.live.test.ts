@@ -1,16 +1,16 @@
 // @module-tag safety
 
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import { toLabConnection } from '../../lab/cluster/connection.ts';
+import { waitForLeader } from '../../lab/cluster/leadership.ts';
+import { kill9, pause, restart, resume } from '../../lab/inject/signals.ts';
+import { filterTestable } from '../../lab/servers/binaries.ts';
+import { eventually } from '../../lab/wait.ts';
 import { fetchLeaseClock } from '../../src/actions/lease-clock.ts';
 import { watchCluster } from '../../src/actions/watch-cluster.ts';
 import { createMemberClients } from '../../src/collector/transport/member-clients.ts';
 import { hasRestartedSince, markProcess } from '../../src/model/history/episodes/restart-evidence.ts';
-import { filterTestable } from '../lab/binaries.ts';
-import { startCluster } from '../lab/cluster.ts';
-import { toLabConnection } from '../lab/connection.ts';
-import { kill9, pause, restart, resume } from '../lab/faults.ts';
-import { waitForLeader } from '../lab/leadership.ts';
-import { eventually } from '../lab/wait.ts';
 
 describe.each(filterTestable('3.4', '3.5', '3.6', '3.7'))('etcd %s', (version) => {
   test("the WAL of a peer and a lease id each show a member's restart, and not a pause", async () => {

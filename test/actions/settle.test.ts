@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { makeClusterView, makeDownMember, makeMemberView } from '../../lab/samples/views.ts';
 import { sampleUntil } from '../../src/actions/watch-cluster.ts';
 import type { ClusterView, MemberView } from '../../src/model/view/view.ts';
-import { makeClusterView, makeDownMember, makeMemberView } from '../model/views.ts';
 
 const leader = makeMemberView('m1', { role: 'leader' });
 const healthy = makeMemberView('m2');

@@ -1,14 +1,14 @@
 // @module-tag safety
 
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import { toLabConnection } from '../../lab/cluster/connection.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { pickFollower, waitForLeader } from '../../lab/cluster/leadership.ts';
+import { restart } from '../../lab/inject/signals.ts';
+import { openProgram } from '../../lab/terminal/program.ts';
 import type { ActionPlan } from '../../src/actions/model/plan.ts';
 import { runPlan } from '../../src/actions/run-action.ts';
-import { startCluster } from '../lab/cluster.ts';
-import { toLabConnection } from '../lab/connection.ts';
-import { restart } from '../lab/faults.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
-import { pickFollower, waitForLeader } from '../lab/leadership.ts';
-import { openProgram } from '../terminal/program.ts';
 import { createClusterRunner } from './cluster-runner.ts';
 
 let cluster: LabCluster;

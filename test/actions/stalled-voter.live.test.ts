@@ -1,11 +1,11 @@
 // @module-tag safety
 
 import { expect, test } from 'vitest';
-import { startCluster } from '../lab/cluster.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
-import { waitForLeader } from '../lab/leadership.ts';
-import type { LabMember } from '../lab/member.ts';
-import { slowDownDisk } from '../lab/slow-disk.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { waitForLeader } from '../../lab/cluster/leadership.ts';
+import type { LabMember } from '../../lab/cluster/member.ts';
+import { slowDownDisk } from '../../lab/inject/slow-disk.ts';
 import { createClusterRunner } from './cluster-runner.ts';
 
 // The cluster is idle, so the stalled voter looks healthy until an entry is appended to the log.

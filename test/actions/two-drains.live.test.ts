@@ -1,11 +1,11 @@
 // @module-tag safety
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startCluster } from '../lab/cluster.ts';
-import { kill9, restart } from '../lab/faults.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
-import { moveLeader, waitForLeader } from '../lab/leadership.ts';
-import type { LabMember } from '../lab/member.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { moveLeader, waitForLeader } from '../../lab/cluster/leadership.ts';
+import type { LabMember } from '../../lab/cluster/member.ts';
+import { kill9, restart } from '../../lab/inject/signals.ts';
 import { runWithShortTimings } from '../scenarios/with-short-timings.ts';
 import { createClusterRunner } from './cluster-runner.ts';
 

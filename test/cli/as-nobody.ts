@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { chmodSync } from 'node:fs';
 import { join } from 'node:path';
-import { copyProgram } from './program.ts';
+import { copyProgram } from '../../lab/program/program.ts';
 
 /** The program is large, so it is copied only once per folder. */
 const copies = new Map<string, ReturnType<typeof copyProgram>>();

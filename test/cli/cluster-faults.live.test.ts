@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { kill9, pause, restart, resume } from '../lab/faults.ts';
+import { kill9, pause, restart, resume } from '../../lab/inject/signals.ts';
 import { setUpProgramOnCluster } from '../scenarios/program-on-cluster.ts';
 import { retryUntilPassing } from './check/run-check.ts';
 

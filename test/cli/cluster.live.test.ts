@@ -1,9 +1,9 @@
 import { createServer } from 'node:net';
 import { expect, test } from 'vitest';
-import { listen } from '../lab/listen.ts';
+import { listen } from '../../lab/fakes/listen.ts';
+import { runProgram } from '../../lab/program/program.ts';
 import { checkReportShape } from '../report/check-shape.ts';
 import { setUpProgramOnCluster } from '../scenarios/program-on-cluster.ts';
-import { runProgram } from './program.ts';
 
 const fixture = setUpProgramOnCluster();
 

@@ -1,11 +1,11 @@
 // @module-tag safety
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startCluster } from '../lab/cluster.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
-import { startLoad } from '../lab/load.ts';
-import { openProgram } from '../terminal/program.ts';
-import { runProgram } from './program.ts';
+import { startLoad } from '../../lab/clients/load.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { runProgram } from '../../lab/program/program.ts';
+import { openProgram } from '../../lab/terminal/program.ts';
 
 let cluster: LabCluster;
 let load: ReturnType<typeof startLoad>;

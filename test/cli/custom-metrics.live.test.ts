@@ -1,13 +1,13 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { type Load, startLoad } from '../../lab/clients/load.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { runProgram } from '../../lab/program/program.ts';
 import { isAlertLine, setUpDaemons, waitForAlertOnPages } from '../daemon/cluster/daemons.ts';
-import { startCluster } from '../lab/cluster.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
-import { type Load, startLoad } from '../lab/load.ts';
 import { buildConnectionFlags } from '../scenarios/program.ts';
 import { openTop } from '../terminal/top.ts';
-import { runProgram } from './program.ts';
 
 let cluster: LabCluster;
 let load: Load;

@@ -1,8 +1,8 @@
 // @module-tag safety
 
 import { expect, test } from 'vitest';
+import { runProgram } from '../../lab/program/program.ts';
 import { readDefragSettings } from '../../src/cli/options/defrag-settings.ts';
-import { runProgram } from './program.ts';
 
 test.each([
   [['--defrag-rule', 'dbSize > 1 && dbFoo > 2'], /--defrag-rule: dbSize > 1 && >>> dbFoo > 2: unknown variable dbFoo/],

@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, statSync, symlinkSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
+import { makeSample } from '../../lab/samples/samples.ts';
 import { buildClipboardSequence, copyToClipboard } from '../../src/cli/process/clipboard.ts';
 import { buildOutputPath, shortenPath, writeNewFile } from '../../src/cli/process/output-file.ts';
 import { createRecordingSwitch } from '../../src/cli/run/recording/recording-switch.ts';
@@ -9,7 +10,6 @@ import { createScreenHost } from '../../src/cli/run/top/screen-host.ts';
 import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import { createSession } from '../../src/loop/session.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
-import { makeSample } from '../model/samples.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-files-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { makePage, makeSample } from '../../lab/samples/samples.ts';
 import { discoverIfNeeded } from '../../src/cli/options/discovery.ts';
 import { readSettings } from '../../src/cli/options/read-settings.ts';
 import { connectionKeys } from '../../src/cli/options/settings.ts';
@@ -8,7 +9,6 @@ import { assessCluster } from '../../src/model/summary/verdict.ts';
 import { formatCheckReport } from '../../src/report/check-text.ts';
 import { makeTempDirectory } from '../diagnostics/log-files.ts';
 import { makeView } from '../model/causes/views.ts';
-import { makePage, makeSample } from '../model/samples.ts';
 
 const closed: SampleError = { kind: 'refused', code: 'port-closed', text: 'refused' };
 const needsTls: SampleError = { kind: 'reset', code: 'maybe-tls', text: 'requires TLS' };

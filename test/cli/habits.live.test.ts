@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { startCluster } from '../lab/cluster.ts';
-import { pickRefusedUrl } from '../lab/hostile-tcp.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
-import { type ProcessResult, runProgram } from './program.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { pickRefusedUrl } from '../../lab/fakes/hostile-tcp.ts';
+import { type ProcessResult, runProgram } from '../../lab/program/program.ts';
 
 // What users of etcdctl, kubectl and other command-line tools expect to work.
 

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, expect, test } from 'vitest';
-import { createArchive } from '../lab/file-formats.ts';
-import { runProgram } from './program.ts';
+import { createArchive } from '../../lab/files/file-formats.ts';
+import { runProgram } from '../../lab/program/program.ts';
 
 const cwd = join(import.meta.dirname, '../fixtures/saved-output');
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-saved-'));

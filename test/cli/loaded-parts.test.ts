@@ -1,18 +1,9 @@
-import { build } from 'esbuild';
 import { expect, test } from 'vitest';
-import { bundleOptions } from '../../scripts/program-options.ts';
+import { analyzeParts } from '../../lab/program/bundle.ts';
 
 // Startup time depends on the modules loaded: one extra import can cost more than the command itself.
 
-const { metafile } = await build({
-  ...bundleOptions,
-  target: 'esnext',
-  entryPoints: ['src/cli/main.ts'],
-  splitting: true,
-  outdir: 'unwritten',
-  write: false,
-  metafile: true,
-});
+const metafile = await analyzeParts();
 
 /** Lists the source files that an entry point imports statically, directly or indirectly. */
 function listLoadedSources(part: string): string[] {

@@ -1,9 +1,9 @@
 // @module-tag safety
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startCluster } from '../lab/cluster.ts';
-import { toLabConnection } from '../lab/connection.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
-import { runProgram } from './program.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import { toLabConnection } from '../../lab/cluster/connection.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { runProgram } from '../../lab/program/program.ts';
 
 let cluster: LabCluster;
 beforeAll(async () => {

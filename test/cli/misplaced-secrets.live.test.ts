@@ -5,8 +5,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
-import { startDaemon } from '../daemon/start-daemon.ts';
-import { runProgram } from './program.ts';
+import { runProgram } from '../../lab/program/program.ts';
+import { startDaemon } from '../../lab/program/start-daemon.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-secrets-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
+import { resolveProgramCommand } from '../../lab/program/program.ts';
 import { skipUnless } from '../skips.ts';
-import { resolveProgramCommand } from './program.ts';
 
 /** A link on which no other host answers ARP, and a network that the routing table rejects. */
 const setUpNetwork = [

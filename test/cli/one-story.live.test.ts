@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
+import { runProgram } from '../../lab/program/program.ts';
 import { shortenNamesInText } from '../../src/model/view/short-names.ts';
-import { runProgram } from './program.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-story-'));
 afterAll(() => rmSync(directory, { recursive: true }));

@@ -1,12 +1,12 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { addUser } from '../lab/auth.ts';
-import { startCluster } from '../lab/cluster.ts';
-import { textEncoders } from '../lab/file-formats.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
-import { waitForLeader } from '../lab/leadership.ts';
-import { runProgram } from './program.ts';
+import { addUser } from '../../lab/cluster/auth.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { waitForLeader } from '../../lab/cluster/leadership.ts';
+import { textEncoders } from '../../lab/files/file-formats.ts';
+import { runProgram } from '../../lab/program/program.ts';
 
 const passwords = ['0123', '12345678901234567890', '1e10', '0x1F', '1.50', 'true'];
 

@@ -4,14 +4,14 @@ import { closeSync, mkdtempSync, openSync, readFileSync, readSync, rmSync } from
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { encodeProtobufObject } from '../../lab/clients/kubernetes-object.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { runProgram } from '../../lab/program/program.ts';
+import { startDaemon } from '../../lab/program/start-daemon.ts';
+import { openProgram } from '../../lab/terminal/program.ts';
+import { eventually } from '../../lab/wait.ts';
 import { formatIds } from '../../src/report/format-id.ts';
-import { startDaemon } from '../daemon/start-daemon.ts';
-import { startCluster } from '../lab/cluster.ts';
-import { encodeProtobufObject } from '../lab/kubernetes-object.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
-import { eventually } from '../lab/wait.ts';
-import { openProgram } from '../terminal/program.ts';
-import { runProgram } from './program.ts';
 
 // The strings are assembled at run time, so that a search cannot match this file's source.
 const secret = ['planted', 'in', 'a', 'Secret', '4711'].join('-');

@@ -5,12 +5,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { writeProcess } from '../collector/discovery/write-host.ts';
-import { startSilentTcp } from '../lab/hostile-tcp.ts';
-import { listen } from '../lab/listen.ts';
-import { eventually } from '../lab/wait.ts';
+import { startSilentTcp } from '../../lab/fakes/hostile-tcp.ts';
+import { listen } from '../../lab/fakes/listen.ts';
+import { writeProcess } from '../../lab/hosts/write-host.ts';
+import { copyProgram, runProgram } from '../../lab/program/program.ts';
+import { eventually } from '../../lab/wait.ts';
 import { checkReportShape } from '../report/check-shape.ts';
-import { copyProgram, runProgram } from './program.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-program-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, describe, expect, test } from 'vitest';
-import { recoveryStartMark } from '../../scripts/incidents/cause-tracker.ts';
-import { runProgram } from './program.ts';
+import { recoveryStartMark } from '../../lab/faults/cause-tracker.ts';
+import { runProgram } from '../../lab/program/program.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-rules-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

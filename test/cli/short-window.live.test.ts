@@ -4,7 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { runProgram } from './program.ts';
+import { runProgram } from '../../lab/program/program.ts';
 
 const buildMetricsPage = (id: string, seesLeader: boolean, leads = false) =>
   `etcd_server_id{server_id="${id}"} 1\netcd_server_has_leader ${Number(seesLeader)}\netcd_server_is_leader ${Number(leads)}\n`;

@@ -6,10 +6,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
-import { startFakeGrpc } from '../lab/hostile-grpc.ts';
-import { encodeMessage } from '../lab/protobuf.ts';
+import { encodeMessage } from '../../lab/clients/protobuf.ts';
+import { startFakeGrpc } from '../../lab/fakes/hostile-grpc.ts';
+import { resolveProgramCommand } from '../../lab/program/program.ts';
 import { skipUnless } from '../skips.ts';
-import { resolveProgramCommand } from './program.ts';
 
 /** The address is unique to this process, because a name server always uses port 53. */
 const nameServer = `127.53.${(process.pid >> 8) & 255}.${(process.pid & 127) + 1}`;

@@ -1,9 +1,9 @@
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { openProgram } from '../terminal/program.ts';
-import { collapseScreenText } from '../terminal/screen-queries.ts';
-import { openTerminal } from '../terminal/terminal.ts';
-import { resolveProgramCommand, runProgram } from './program.ts';
+import { resolveProgramCommand, runProgram } from '../../lab/program/program.ts';
+import { openProgram } from '../../lab/terminal/program.ts';
+import { collapseScreenText } from '../../lab/terminal/screen-queries.ts';
+import { openTerminal } from '../../lab/terminal/terminal.ts';
 
 const unreachableFlags = ['--user', 'root', '--endpoints', 'http://127.0.0.1:1', '--window', '0.5'];
 

@@ -1,8 +1,8 @@
 // @module-tag safety
 
 import { expect, onTestFinished, test } from 'vitest';
-import { startCluster } from '../lab/cluster.ts';
-import { runProgram } from './program.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import { runProgram } from '../../lab/program/program.ts';
 
 test('waiting for the leader says at once what to do, and waiting for all does not', async () => {
   const cluster = await startCluster({ members: 3 });

@@ -4,13 +4,13 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
+import { pickRefusedUrl } from '../../lab/fakes/hostile-tcp.ts';
+import { runProgram } from '../../lab/program/program.ts';
 import { createProgram } from '../../src/cli/command-line.ts';
 import { commands } from '../../src/cli/commands/commands.ts';
 import { rejectSubcommandWords } from '../../src/cli/commands/usage-errors.ts';
 import { closeSwitches } from '../../src/cli/options/operands.ts';
-import { pickRefusedUrl } from '../lab/hostile-tcp.ts';
 import { findUnknownNamesInText } from '../unknown-names.ts';
-import { runProgram } from './program.ts';
 
 const cwd = mkdtempSync(join(tmpdir(), 'etcdoc-words-'));
 const files = { 'a.db': '', 'bad.yaml': 'thresholds.checks.member-dwn: false\n' };

@@ -2,6 +2,16 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import type { AddressInfo } from 'node:net';
 import { gzipSync } from 'node:zlib';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import {
+  createAuthority,
+  issueClientCert,
+  makeExpiredOptions,
+  type Pem,
+  writePem,
+} from '../../lab/cluster/certificates.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { pause, resume } from '../../lab/inject/signals.ts';
 import { createScraper } from '../../src/collector/metrics/scrape.ts';
 import type { TlsFiles } from '../../src/collector/transport/connection.ts';
 import { createTokenCache } from '../../src/collector/transport/grpc/credentials.ts';
@@ -9,10 +19,6 @@ import { createEtcdClient } from '../../src/collector/transport/grpc/etcd-client
 import { openTlsStore } from '../../src/collector/transport/tls-store.ts';
 import { collectedFamilies } from '../../src/model/metrics/registry.ts';
 import type { MetricSet } from '../../src/model/sample/metric-set.ts';
-import { createAuthority, issueClientCert, makeExpiredOptions, type Pem, writePem } from '../lab/certificates.ts';
-import { startCluster } from '../lab/cluster.ts';
-import { pause, resume } from '../lab/faults.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
 
 const closers: (() => void)[] = [];
 afterEach(() => {

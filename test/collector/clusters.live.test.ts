@@ -1,11 +1,11 @@
 import { rmSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { killChild } from '../../lab/children.ts';
+import { toLabConnection } from '../../lab/cluster/connection.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { launchMember, waitUntilReady } from '../../lab/cluster/member.ts';
+import { kill9, pause, resume } from '../../lab/inject/signals.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
-import { killChild } from '../lab/children.ts';
-import { toLabConnection } from '../lab/connection.ts';
-import { kill9, pause, resume } from '../lab/faults.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
-import { launchMember, waitUntilReady } from '../lab/member.ts';
 import { findMemberSample, hasFullMembers, setUpPolling } from './polling.ts';
 
 const { startTestCluster, startTestPolling, open } = setUpPolling();

@@ -1,16 +1,16 @@
 // @module-tag safety
 
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import { toLabConnection } from '../../lab/cluster/connection.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { pickFollower, waitForLeader } from '../../lab/cluster/leadership.ts';
+import type { LabMember } from '../../lab/cluster/member.ts';
+import { addMember } from '../../lab/cluster/membership.ts';
+import { startTcpProxy, type TcpProxy } from '../../lab/inject/forward.ts';
 import { watchMembers } from '../../src/collector/poll/watch-members.ts';
 import { createMemberClients, type MemberClients } from '../../src/collector/transport/member-clients.ts';
 import type { ClusterView, MemberView } from '../../src/model/view/view.ts';
-import { startCluster } from '../lab/cluster.ts';
-import { toLabConnection } from '../lab/connection.ts';
-import { startTcpProxy, type TcpProxy } from '../lab/forward.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
-import { pickFollower, waitForLeader } from '../lab/leadership.ts';
-import type { LabMember } from '../lab/member.ts';
-import { addMember } from '../lab/membership.ts';
 
 const keepAlive = { everyMs: 10_000, timeoutMs: 10_000 };
 let cluster: LabCluster;

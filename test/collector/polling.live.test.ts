@@ -1,13 +1,13 @@
 import { rmSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { killChild } from '../../lab/children.ts';
+import { toLabConnection } from '../../lab/cluster/connection.ts';
+import { pickFollower, waitForLeader } from '../../lab/cluster/leadership.ts';
+import { joinCluster, launchMember } from '../../lab/cluster/member.ts';
+import { addLearner, addMember, promote, removeMember } from '../../lab/cluster/membership.ts';
+import { kill9, pause, restart, resume } from '../../lab/inject/signals.ts';
+import { eventually } from '../../lab/wait.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
-import { killChild } from '../lab/children.ts';
-import { toLabConnection } from '../lab/connection.ts';
-import { kill9, pause, restart, resume } from '../lab/faults.ts';
-import { pickFollower, waitForLeader } from '../lab/leadership.ts';
-import { joinCluster, launchMember } from '../lab/member.ts';
-import { addLearner, addMember, promote, removeMember } from '../lab/membership.ts';
-import { eventually } from '../lab/wait.ts';
 import { findMemberSample, hasFullMembers, sampleDeadlineMs, setUpPolling } from './polling.ts';
 
 const { startTestCluster, startTestPolling, open } = setUpPolling();

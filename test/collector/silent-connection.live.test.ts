@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { startCluster } from '../lab/cluster.ts';
-import { toLabConnection } from '../lab/connection.ts';
-import { startTcpProxy } from '../lab/forward.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import { toLabConnection } from '../../lab/cluster/connection.ts';
+import { startTcpProxy } from '../../lab/inject/forward.ts';
 import { hasFullMembers, setUpPolling } from './polling.ts';
 
 /** The deadline leaves time for a second connection, even on a busy machine. */

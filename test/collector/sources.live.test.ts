@@ -1,8 +1,8 @@
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { describe, expect, test } from 'vitest';
-import { addUser } from '../lab/auth.ts';
-import { toLabConnection } from '../lab/connection.ts';
-import { restart } from '../lab/faults.ts';
+import { addUser } from '../../lab/cluster/auth.ts';
+import { toLabConnection } from '../../lab/cluster/connection.ts';
+import { restart } from '../../lab/inject/signals.ts';
 import { findMemberSample, hasFullMembers, setUpPolling } from './polling.ts';
 
 const { startTestCluster, startTestPolling, open } = setUpPolling();

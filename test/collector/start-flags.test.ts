@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { makeMember, makePage } from '../../lab/samples/samples.ts';
 import { createStartFlags, parseStartFlags } from '../../src/collector/poll/start-flags.ts';
 import type { MemberSample } from '../../src/model/sample/sample.ts';
-import { makeMember, makePage } from '../model/samples.ts';
 
 const buildVarsPage = (...flags: readonly string[]) => JSON.stringify({ cmdline: ['etcd', ...flags], memstats: {} });
 const advertiseFlag = '--advertise-client-urls=https://a:2379';

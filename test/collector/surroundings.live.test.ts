@@ -1,11 +1,11 @@
 import { execFileSync } from 'node:child_process';
 import { totalmem } from 'node:os';
 import { expect, test } from 'vitest';
+import { createFakeKubernetes } from '../../lab/clients/kubernetes-nodes.ts';
+import { toLabConnection } from '../../lab/cluster/connection.ts';
+import { kill9, restart } from '../../lab/inject/signals.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
 import { formatControlPlane } from '../../src/report/control-plane-report.ts';
-import { toLabConnection } from '../lab/connection.ts';
-import { kill9, restart } from '../lab/faults.ts';
-import { createFakeKubernetes } from '../lab/kubernetes-nodes.ts';
 import { createSampler } from './nodes/cluster-nodes.ts';
 import { setUpPolling } from './polling.ts';
 

@@ -3,13 +3,6 @@ import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, symlinkSync, 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { createScraper } from '../../src/collector/metrics/scrape.ts';
-import type { TlsFiles } from '../../src/collector/transport/connection.ts';
-import { createTokenCache } from '../../src/collector/transport/grpc/credentials.ts';
-import { createEtcdClient } from '../../src/collector/transport/grpc/etcd-client.ts';
-import { openTlsStore } from '../../src/collector/transport/tls-store.ts';
-import { collectedFamilies } from '../../src/model/metrics/registry.ts';
-import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import {
   type Authority,
   type CertificateOptions,
@@ -22,10 +15,17 @@ import {
   type Pem,
   writeAuthority,
   writePem,
-} from '../lab/certificates.ts';
-import { startCluster } from '../lab/cluster.ts';
-import { toLabConnection } from '../lab/connection.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
+} from '../../lab/cluster/certificates.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import { toLabConnection } from '../../lab/cluster/connection.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { createScraper } from '../../src/collector/metrics/scrape.ts';
+import type { TlsFiles } from '../../src/collector/transport/connection.ts';
+import { createTokenCache } from '../../src/collector/transport/grpc/credentials.ts';
+import { createEtcdClient } from '../../src/collector/transport/grpc/etcd-client.ts';
+import { openTlsStore } from '../../src/collector/transport/tls-store.ts';
+import { collectedFamilies } from '../../src/model/metrics/registry.ts';
+import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import { startPolling } from './polling.ts';
 
 type Failure = { readonly kind: string; readonly text: string };

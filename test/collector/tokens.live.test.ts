@@ -1,10 +1,10 @@
 import { afterAll, expect, test } from 'vitest';
+import { createJwtFlag } from '../../lab/cluster/auth.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import { toLabConnection } from '../../lab/cluster/connection.ts';
 import { createEtcdClient } from '../../src/collector/transport/grpc/etcd-client.ts';
 import { createWritingClient } from '../../src/collector/transport/grpc/writing-client.ts';
 import { createClientContext } from '../../src/collector/transport/member-clients.ts';
-import { createJwtFlag } from '../lab/auth.ts';
-import { startCluster } from '../lab/cluster.ts';
-import { toLabConnection } from '../lab/connection.ts';
 
 const closers: (() => unknown)[] = [];
 afterAll(async () => {

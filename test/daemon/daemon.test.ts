@@ -1,9 +1,4 @@
 import { describe, expect, test } from 'vitest';
-import { readServeSettings } from '../../src/cli/options/daemon-configuration.ts';
-import { createDaemon, type DaemonOptions, type DaemonSettings } from '../../src/daemon/daemon.ts';
-import { getHealthStatus } from '../../src/daemon/state/daemon-state.ts';
-import type { Notification } from '../../src/model/alerts/notification.ts';
-import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import {
   type MemberPlan,
   makePage,
@@ -12,7 +7,12 @@ import {
   startTimeMs,
   toMemberId,
   withRead,
-} from '../model/samples.ts';
+} from '../../lab/samples/samples.ts';
+import { readServeSettings } from '../../src/cli/options/daemon-configuration.ts';
+import { createDaemon, type DaemonOptions, type DaemonSettings } from '../../src/daemon/daemon.ts';
+import { getHealthStatus } from '../../src/daemon/state/daemon-state.ts';
+import type { Notification } from '../../src/model/alerts/notification.ts';
+import type { ClusterSample } from '../../src/model/sample/sample.ts';
 
 const settings: DaemonSettings = readServeSettings({}, {}, undefined);
 

@@ -1,6 +1,7 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
+import { sampleCluster } from '../../lab/samples/samples.ts';
 import { readServeSettings } from '../../src/cli/options/daemon-configuration.ts';
 import { parseMetrics } from '../../src/collector/metrics/parse-metrics.ts';
 import { createDaemon } from '../../src/daemon/daemon.ts';
@@ -10,7 +11,6 @@ import type { Notification } from '../../src/model/alerts/notification.ts';
 import { collectedFamilies } from '../../src/model/metrics/registry.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import { fixturePages } from '../collector/metrics/fixture-pages.ts';
-import { sampleCluster } from '../model/samples.ts';
 
 const intervalSeconds = 15;
 const day = (24 * 3600) / intervalSeconds;

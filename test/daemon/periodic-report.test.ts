@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
+import { type MemberPlan, sampleCluster } from '../../lab/samples/samples.ts';
 import { readServeSettings } from '../../src/cli/options/daemon-configuration.ts';
 import { createPeriodicReport } from '../../src/daemon/assembly.ts';
 import type { DaemonConfig } from '../../src/daemon/configuration.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
-import { type MemberPlan, sampleCluster } from '../model/samples.ts';
 
 /** Returns the reports of a daemon that samples at these seconds, each with its time. */
 function collectReports(reportEvery: string | undefined, seconds: readonly number[], c: MemberPlan | 'down' = {}) {

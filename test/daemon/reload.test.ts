@@ -3,8 +3,8 @@ import { readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, expect, test } from 'vitest';
+import { eventually, sleep } from '../../lab/wait.ts';
 import { coalesceCalls, watchConfig } from '../../src/daemon/reload.ts';
-import { eventually, sleep } from '../lab/wait.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'etcdoc-watch-'));
 let close = () => {};

@@ -5,13 +5,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text as readBody } from 'node:stream/consumers';
 import { expect, onTestFinished, test } from 'vitest';
+import { listen } from '../../lab/fakes/listen.ts';
+import { startDaemon } from '../../lab/program/start-daemon.ts';
+import { eventually } from '../../lab/wait.ts';
 import { asRunbookUrl } from '../../src/cli/options/parsers.ts';
 import { formatLogLine, toDaemonLogEntry } from '../../src/daemon/log/daemon-log.ts';
 import { buildOwnRunbookUrl } from '../../src/daemon/state/runbook-url.ts';
-import { listen } from '../lab/listen.ts';
-import { eventually } from '../lab/wait.ts';
 import { makeNotification } from './outputs/notifications.ts';
-import { startDaemon } from './start-daemon.ts';
 
 test("every output links to the daemon's public page, and to the configured one after a reload", async () => {
   const bodies = new Map<string | undefined, string>();

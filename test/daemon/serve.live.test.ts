@@ -15,12 +15,12 @@ import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, describe, expect, test } from 'vitest';
-import { resolveProgramCommand, runProgram } from '../cli/program.ts';
-import { type Authority, createAuthority, issueServerCert, writePem } from '../lab/certificates.ts';
-import { listen } from '../lab/listen.ts';
-import { findFreePort } from '../lab/ports.ts';
-import { eventually } from '../lab/wait.ts';
-import { type RunningDaemon, startDaemon } from './start-daemon.ts';
+import { type Authority, createAuthority, issueServerCert, writePem } from '../../lab/cluster/certificates.ts';
+import { findFreePort } from '../../lab/cluster/ports.ts';
+import { listen } from '../../lab/fakes/listen.ts';
+import { resolveProgramCommand, runProgram } from '../../lab/program/program.ts';
+import { type RunningDaemon, startDaemon } from '../../lab/program/start-daemon.ts';
+import { eventually } from '../../lab/wait.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-serve-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

@@ -1,11 +1,11 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { issueClientCert, writePem } from '../../lab/cluster/certificates.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { runProgram } from '../../lab/program/program.ts';
+import { filterTestable } from '../../lab/servers/binaries.ts';
 import { retryUntilPassing } from '../cli/check/run-check.ts';
-import { runProgram } from '../cli/program.ts';
 import { setUpDaemons } from '../daemon/cluster/daemons.ts';
-import { filterTestable } from '../lab/binaries.ts';
-import { issueClientCert, writePem } from '../lab/certificates.ts';
-import { startCluster } from '../lab/cluster.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
 
 /** Who can call Status when authentication is enabled. */
 type Audience = 'all' | 'users' | 'root';

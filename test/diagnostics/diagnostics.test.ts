@@ -1,4 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { countRoundTrips, makePage, toMemberId } from '../../lab/samples/samples.ts';
+import { makeHealthyView, makeLatestView } from '../../lab/samples/views.ts';
 import { defragPlanDiagnostic } from '../../src/diagnostics/defrag-plan.ts';
 import { diagnostics } from '../../src/diagnostics/diagnostics.ts';
 import { hashKvDiagnostic } from '../../src/diagnostics/hashkv.ts';
@@ -6,8 +8,6 @@ import { healthDiagnostic } from '../../src/diagnostics/health.ts';
 import { networkDiagnostic } from '../../src/diagnostics/network.ts';
 import type { Levels } from '../../src/model/metrics/registry/entry.ts';
 import { simulateView } from '../model/causes/views.ts';
-import { countRoundTrips, makePage, toMemberId } from '../model/samples.ts';
-import { makeHealthyView, makeLatestView } from '../model/views.ts';
 import { makeFakeContext, runToCompletion } from './fake-context.ts';
 import { runWithConsent } from './run-with-consent.ts';
 

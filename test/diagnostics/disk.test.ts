@@ -2,12 +2,12 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { toMemberId } from '../../lab/samples/samples.ts';
+import { makeHealthyView } from '../../lab/samples/views.ts';
 import { openHost } from '../../src/collector/discovery/host-files.ts';
 import { computeDiskActivity, readDiskCounters } from '../../src/collector/host/disk-stats.ts';
 import { concludeDisk, type DiskEvidence, diskDiagnostic } from '../../src/diagnostics/disk.ts';
 import { makeSlowPage, simulateView } from '../model/causes/views.ts';
-import { toMemberId } from '../model/samples.ts';
-import { makeHealthyView } from '../model/views.ts';
 import { makeFakeContext, runToCompletion } from './fake-context.ts';
 
 const mib = 1024 * 1024;

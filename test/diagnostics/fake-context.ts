@@ -1,4 +1,5 @@
 import { expect } from 'vitest';
+import { makeMember, toMemberId } from '../../lab/samples/samples.ts';
 import { EtcdError } from '../../src/collector/transport/etcd-error.ts';
 import type { EtcdClient } from '../../src/collector/transport/grpc/etcd-client.ts';
 import {
@@ -9,7 +10,6 @@ import {
 } from '../../src/diagnostics/diagnostic.ts';
 import type { DiagnosticEvent, DiagnosticResult } from '../../src/model/core/diagnostic.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
-import { makeMember, toMemberId } from '../model/samples.ts';
 
 /** The responses of a fake member. With `never`, its calls hang. With `error`, they fail with that message. */
 export type FakeMember = {

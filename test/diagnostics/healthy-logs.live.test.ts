@@ -2,12 +2,12 @@
 
 import { readFileSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
-import { filterTestable } from '../lab/binaries.ts';
-import { startCluster } from '../lab/cluster.ts';
-import { terminate } from '../lab/faults.ts';
-import { moveLeader, pickFollower, waitForLeader } from '../lab/leadership.ts';
-import { addLearner, promote } from '../lab/membership.ts';
-import { saveSnapshot } from '../lab/snapshots.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import { moveLeader, pickFollower, waitForLeader } from '../../lab/cluster/leadership.ts';
+import { addLearner, promote } from '../../lab/cluster/membership.ts';
+import { saveSnapshot } from '../../lab/cluster/snapshots.ts';
+import { terminate } from '../../lab/inject/signals.ts';
+import { filterTestable } from '../../lab/servers/binaries.ts';
 import { diagnoseLogs } from './log-files.ts';
 
 /** These findings can be correct, because a busy test machine really is slow. */

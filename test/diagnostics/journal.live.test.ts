@@ -2,11 +2,11 @@ import { mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { removeAtExit } from '../lab/children.ts';
-import { findFreePort } from '../lab/ports.ts';
-import { eventually } from '../lab/wait.ts';
-import { isolationSkipReason } from '../packaging/isolation.ts';
-import { bootHost, type SystemdHost } from '../packaging/systemd-host.ts';
+import { removeAtExit } from '../../lab/children.ts';
+import { findFreePort } from '../../lab/cluster/ports.ts';
+import { eventually } from '../../lab/wait.ts';
+import { isolationSkipReason } from '../packaging/tools/isolation.ts';
+import { bootHost, type SystemdHost } from '../packaging/tools/systemd-host.ts';
 import { skipFor } from '../skips.ts';
 
 // Runs Debian's etcd as a real systemd service, and checks what the journal records about its exits.

@@ -2,10 +2,10 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
+import { makeHealthyView } from '../../lab/samples/views.ts';
 import type { Diagnostic, LogSelection } from '../../src/diagnostics/diagnostic.ts';
 import { logsDiagnostic } from '../../src/diagnostics/logs.ts';
 import type { DiagnosticResult } from '../../src/model/core/diagnostic.ts';
-import { makeHealthyView } from '../model/views.ts';
 import { makeFakeContext, runToCompletion } from './fake-context.ts';
 
 /** Returns the ISO time `seconds` after the start of the test logs, which is a fixed date in the past. */

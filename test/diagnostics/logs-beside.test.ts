@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { writeHostFile } from '../../lab/hosts/write-host.ts';
+import { makeHealthyView } from '../../lab/samples/views.ts';
 import { clientsDiagnostic } from '../../src/diagnostics/clients.ts';
 import type { Diagnostic } from '../../src/diagnostics/diagnostic.ts';
 import { logsDiagnostic } from '../../src/diagnostics/logs.ts';
 import { parseServiceEvent } from '../../src/diagnostics/server-log/exits.ts';
-import { writeHostFile } from '../collector/discovery/write-host.ts';
-import { makeHealthyView } from '../model/views.ts';
 import { makeFakeContext, runToCompletion } from './fake-context.ts';
 
 let root = '';

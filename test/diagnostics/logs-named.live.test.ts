@@ -2,12 +2,12 @@ import { readFileSync, symlinkSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { compressWith, createArchive } from '../../lab/files/file-formats.ts';
+import { makeHealthyView } from '../../lab/samples/views.ts';
 import { asSince } from '../../src/cli/options/parsers.ts';
 import { clientsDiagnostic } from '../../src/diagnostics/clients.ts';
 import { logsDiagnostic } from '../../src/diagnostics/logs.ts';
 import { createTailWindow } from '../../src/diagnostics/server-log/tail-window.ts';
-import { compressWith, createArchive } from '../lab/file-formats.ts';
-import { makeHealthyView } from '../model/views.ts';
 import { makeFakeContext, runToCompletion } from './fake-context.ts';
 import { diagnoseLogs, makeRoutineLine, makeSlowFsyncLine, makeTempDirectory, toLogTime } from './log-files.ts';
 

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { makeClusterView, makeDownMember, makeMemberView } from '../../lab/samples/views.ts';
 import { logsDiagnostic } from '../../src/diagnostics/logs.ts';
-import { makeClusterView, makeDownMember, makeMemberView } from '../model/views.ts';
 import { makeFakeContext, runToCompletion } from './fake-context.ts';
 import {
   diagnoseLogs,

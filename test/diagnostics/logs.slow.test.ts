@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
+import { makeHealthyView } from '../../lab/samples/views.ts';
 import type { LogSelection } from '../../src/diagnostics/diagnostic.ts';
 import { logsDiagnostic } from '../../src/diagnostics/logs.ts';
 import { extractLoggedSeconds, matchLogPattern } from '../../src/diagnostics/server-log/patterns/match-pattern.ts';
 import { logPatterns } from '../../src/diagnostics/server-log/patterns/server.ts';
 import type { DistributionId } from '../../src/model/commands/distributions.ts';
-import { makeHealthyView } from '../model/views.ts';
 import { makeFakeContext, runToCompletion } from './fake-context.ts';
 import { parseOneLine } from './server-log/parse/entries.ts';
 

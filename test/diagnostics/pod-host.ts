@@ -1,13 +1,13 @@
 import { mkdirSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
+import { makeMember, makePage } from '../../lab/samples/samples.ts';
 import type { LocalConnection } from '../../src/collector/wal/local-connection.ts';
 import { createAutoDiagnostics } from '../../src/diagnostics/auto/auto-diagnostics.ts';
 import type { ClusterSample, MemberSample } from '../../src/model/sample/sample.ts';
 import { getDiagnosis } from '../../src/model/summary/diagnosis.ts';
 import { makeDataDirectory } from '../inspect/data-directory.ts';
 import { makeView } from '../model/causes/views.ts';
-import { makeMember, makePage } from '../model/samples.ts';
 import { toStepTexts } from '../model/steps.ts';
 import { makeTempDirectory } from './log-files.ts';
 

@@ -2,6 +2,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { writeHostFile } from '../../lab/hosts/write-host.ts';
+import { makeHealthyView } from '../../lab/samples/views.ts';
 import type { LocalConnection } from '../../src/collector/wal/local-connection.ts';
 import { backupDiagnostic } from '../../src/diagnostics/backup/backup.ts';
 import { clientsDiagnostic } from '../../src/diagnostics/clients.ts';
@@ -10,8 +12,6 @@ import { diagnostics } from '../../src/diagnostics/diagnostics.ts';
 import { concludeDisk, diskDiagnostic } from '../../src/diagnostics/disk.ts';
 import { fsyncDiagnostic } from '../../src/diagnostics/fsync/fsync.ts';
 import { logsDiagnostic } from '../../src/diagnostics/logs.ts';
-import { writeHostFile } from '../collector/discovery/write-host.ts';
-import { makeHealthyView } from '../model/views.ts';
 import { makeFakeContext, runToCompletion } from './fake-context.ts';
 import { runWithConsent } from './run-with-consent.ts';
 

@@ -3,18 +3,18 @@
 import { copyFileSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { expect, type TestContext, test } from 'vitest';
+import { startKubernetesLoad } from '../../lab/clients/kubernetes-load.ts';
+import { createFakeKubernetes } from '../../lab/clients/kubernetes-nodes.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import { moveLeader, waitForLeader } from '../../lab/cluster/leadership.ts';
+import type { LabMember } from '../../lab/cluster/member.ts';
+import { startApiServer } from '../../lab/fakes/api-server.ts';
+import { kill9 } from '../../lab/inject/signals.ts';
+import { resolveProgramCommand } from '../../lab/program/program.ts';
+import { collapseScreenText, isSampleShown } from '../../lab/terminal/screen-queries.ts';
+import { openTerminal } from '../../lab/terminal/terminal.ts';
 import { retryUntilPassing, writeLenientConfig } from '../cli/check/run-check.ts';
-import { resolveProgramCommand } from '../cli/program.ts';
-import { startApiServer } from '../lab/api-server.ts';
-import { startCluster } from '../lab/cluster.ts';
-import { kill9 } from '../lab/faults.ts';
-import { startKubernetesLoad } from '../lab/kubernetes-load.ts';
-import { createFakeKubernetes } from '../lab/kubernetes-nodes.ts';
-import { moveLeader, waitForLeader } from '../lab/leadership.ts';
-import type { LabMember } from '../lab/member.ts';
 import { runWithShortTimings } from '../scenarios/with-short-timings.ts';
-import { collapseScreenText, isSampleShown } from '../terminal/screen-queries.ts';
-import { openTerminal } from '../terminal/terminal.ts';
 import { readCodeBlocks } from './code-blocks.ts';
 
 runWithShortTimings();

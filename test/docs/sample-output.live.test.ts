@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { runProgram } from '../cli/program.ts';
+import { runProgram } from '../../lab/program/program.ts';
 import { matchesExcerpt, readCodeBlocks } from './code-blocks.ts';
 
 const fixtures = new URL('../fixtures/', import.meta.url).pathname;

@@ -1,4 +1,4 @@
-import { encodeBytesField } from '../collector/etcd-files/protobuf-fields.ts';
+import { encodeBytesField } from '../../lab/files/protobuf-fields.ts';
 import type { BoltBuckets } from '../collector/etcd-files/write-bolt.ts';
 
 /** A put, or a deletion if it has no value. */

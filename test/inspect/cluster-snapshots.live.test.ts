@@ -2,15 +2,15 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync }
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { waitForLeader } from '../../lab/cluster/leadership.ts';
+import type { LabMember } from '../../lab/cluster/member.ts';
+import { restart, terminate } from '../../lab/inject/signals.ts';
+import { filterTestable } from '../../lab/servers/binaries.ts';
+import { eventually } from '../../lab/wait.ts';
 import { inspectPath } from '../../src/inspect/inspect.ts';
 import { assessInspection } from '../../src/inspect/model/assess.ts';
-import { filterTestable } from '../lab/binaries.ts';
-import { startCluster } from '../lab/cluster.ts';
-import { restart, terminate } from '../lab/faults.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
-import { waitForLeader } from '../lab/leadership.ts';
-import type { LabMember } from '../lab/member.ts';
-import { eventually } from '../lab/wait.ts';
 
 // A member that was down for a long time has a gap in its WAL, which only a snapshot covers.
 

@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { runProgram } from '../cli/program.ts';
-import { resolveEtcdBinary } from '../lab/binaries.ts';
-import { startCluster } from '../lab/cluster.ts';
-import { pause, resume } from '../lab/faults.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
-import type { LabMember } from '../lab/member.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import type { LabMember } from '../../lab/cluster/member.ts';
+import { pause, resume } from '../../lab/inject/signals.ts';
+import { runProgram } from '../../lab/program/program.ts';
+import { resolveEtcdBinary } from '../../lab/servers/binaries.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-inspect-'));
 const snapshot = join(directory, 'snapshot.db');

@@ -1,9 +1,9 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { encodeBytesField, encodeNumberField } from '../../lab/files/protobuf-fields.ts';
+import { encodePut, encodeWal, type WalRecordSpec } from '../../lab/files/write-wal.ts';
 import { crc32c } from '../../src/collector/etcd-files/crc32c.ts';
-import { encodeBytesField, encodeNumberField } from '../collector/etcd-files/protobuf-fields.ts';
 import { type BoltBuckets, encodeBolt } from '../collector/etcd-files/write-bolt.ts';
-import { encodePut, encodeWal, type WalRecordSpec } from '../collector/etcd-files/write-wal.ts';
 import { makeKeyBucket, makeMetaBuckets } from './buckets.ts';
 
 const toHex = (value: number) => value.toString(16).padStart(16, '0');

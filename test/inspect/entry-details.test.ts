@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { encodeMessage, type Field } from '../../lab/clients/protobuf.ts';
 import { decodeRequestDetails } from '../../src/inspect/entries/request-details.ts';
 import { decodeBucketEntry } from '../../src/inspect/keys/bucket-details.ts';
 import { formatEntryDetails } from '../../src/inspect/report/format-details.ts';
-import { encodeMessage, type Field } from '../lab/protobuf.ts';
 
 const describeEntry = (type: number, ...fields: Field[]) =>
   formatEntryDetails(decodeRequestDetails({ type, term: 1, index: 1, data: encodeMessage(fields) }));

@@ -5,15 +5,15 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { waitForLeader } from '../../lab/cluster/leadership.ts';
+import { addLearner, promote, removeMember } from '../../lab/cluster/membership.ts';
+import { kill9, restart, terminate } from '../../lab/inject/signals.ts';
+import { type EtcdVersion, filterTestable, resolveEtcdBinary } from '../../lab/servers/binaries.ts';
 import { inspectPath } from '../../src/inspect/inspect.ts';
 import { assessInspection } from '../../src/inspect/model/assess.ts';
 import { getReadableParts } from '../../src/inspect/model/inspection.ts';
-import { type EtcdVersion, filterTestable, resolveEtcdBinary } from '../lab/binaries.ts';
-import { startCluster } from '../lab/cluster.ts';
-import { kill9, restart, terminate } from '../lab/faults.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
-import { waitForLeader } from '../lab/leadership.ts';
-import { addLearner, promote, removeMember } from '../lab/membership.ts';
 
 // The files of healthy members must not produce any finding.
 

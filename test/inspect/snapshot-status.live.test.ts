@@ -3,12 +3,12 @@ import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { terminate } from '../../lab/inject/signals.ts';
+import { type EtcdVersion, filterTestable, findEtcdBinary } from '../../lab/servers/binaries.ts';
+import { eventually } from '../../lab/wait.ts';
 import { readDatabase } from '../../src/inspect/database/read-database.ts';
-import { type EtcdVersion, filterTestable, findEtcdBinary } from '../lab/binaries.ts';
-import { startCluster } from '../lab/cluster.ts';
-import { terminate } from '../lab/faults.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
-import { eventually } from '../lab/wait.ts';
 
 const run = promisify(execFile);
 const releases = filterTestable('3.4', '3.5', '3.6', '3.7');

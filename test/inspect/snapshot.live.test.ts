@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { afterAll, afterEach, describe, expect, test, vi } from 'vitest';
+import { compressors, compressWith, createArchive } from '../../lab/files/file-formats.ts';
 import { inspectPath } from '../../src/inspect/inspect.ts';
 import { findKeyInFile } from '../../src/inspect/keys/open-database.ts';
 import { listUnverifiedData } from '../../src/inspect/model/archive.ts';
@@ -13,7 +14,6 @@ import { assessInspection } from '../../src/inspect/model/assess.ts';
 import { compareFiles } from '../../src/inspect/model/compare.ts';
 import { readSnapshot } from '../../src/inspect/snapshot/read-snapshot.ts';
 import { encodeBolt } from '../collector/etcd-files/write-bolt.ts';
-import { compressors, compressWith, createArchive } from '../lab/file-formats.ts';
 import { defaultBuckets, makeKeyBucket } from './buckets.ts';
 import { makeDataDirectory } from './data-directory.ts';
 

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { encodeMessage } from '../../lab/clients/protobuf.ts';
 import { crc32c } from '../../src/collector/etcd-files/crc32c.ts';
 import { classifyV2Request, parseV2Store } from '../../src/inspect/upgrade/v2-leftovers.ts';
-import { encodeMessage } from '../lab/protobuf.ts';
 
 const makeDirectoryNode = (children: object = {}) => ({ Children: children });
 

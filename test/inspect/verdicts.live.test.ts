@@ -3,13 +3,13 @@ import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync, w
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import type { LabMember } from '../../lab/cluster/member.ts';
+import { restart, terminate } from '../../lab/inject/signals.ts';
+import { filterTestable } from '../../lab/servers/binaries.ts';
 import { inspectPath } from '../../src/inspect/inspect.ts';
 import { assessInspection } from '../../src/inspect/model/assess.ts';
-import { filterTestable } from '../lab/binaries.ts';
-import { startCluster } from '../lab/cluster.ts';
-import { restart, terminate } from '../lab/faults.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
-import type { LabMember } from '../lab/member.ts';
 
 // The verdict on damaged files must match what a real etcd does with them.
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { findMirror } from './apt.ts';
+import { findMirror } from '../../lab/servers/apt.ts';
 
 test('finds the mirror in a one-line source with options', () => {
   const text =

@@ -11,7 +11,7 @@ import {
   makeExpiredOptions,
   makeExpiringOptions,
   type Pem,
-} from './certificates.ts';
+} from '../../lab/cluster/certificates.ts';
 
 test('client and server trust each other through their CA', async () => {
   const authority = await createAuthority();

@@ -3,12 +3,12 @@ import { once } from 'node:events';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { addUser, disableAuth } from './auth.ts';
-import { startCluster } from './cluster.ts';
-import { restart } from './faults.ts';
-import { waitForLeader } from './leadership.ts';
-import { fetchMemberPage } from './scrape.ts';
-import { eventually } from './wait.ts';
+import { addUser, disableAuth } from '../../lab/cluster/auth.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import { waitForLeader } from '../../lab/cluster/leadership.ts';
+import { fetchMemberPage } from '../../lab/cluster/scrape.ts';
+import { restart } from '../../lab/inject/signals.ts';
+import { eventually } from '../../lab/wait.ts';
 
 describe('other cluster configurations', () => {
   test('a rolling upgrade from 3.4 to 3.5 passes through a mixed cluster', async () => {
@@ -96,7 +96,7 @@ describe('other cluster configurations', () => {
   });
 
   test.each(['SIGTERM', 'SIGKILL'] as const)('nothing outlives a process that exits via %s', async (signal) => {
-    const script = join(import.meta.dirname, './hold-cluster.ts');
+    const script = join(import.meta.dirname, '../../lab/cluster/hold-cluster.ts');
     const holder = spawn(process.execPath, [script], { stdio: ['ignore', 'pipe', 'inherit'] });
     const [line] = await once(holder.stdout, 'data');
     const { directory, members }: { directory: string; members: number[] } = JSON.parse(String(line));

@@ -1,16 +1,16 @@
 import { existsSync, statSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { startCluster } from './cluster.ts';
-import { kill9, pause, restart, resume } from './faults.ts';
-import type { LabCluster } from './lab-cluster.ts';
-import { moveLeader, pickFollower, waitForLeader } from './leadership.ts';
-import { startLoad } from './load.ts';
-import { isRunning, waitUntilReady } from './member.ts';
-import { addLearner, addMember, promote, removeMember } from './membership.ts';
-import { fillQuota, recoverQuota } from './quota.ts';
-import { fetchMemberPage, findSeriesValue, scrape } from './scrape.ts';
-import { slowDownDisk } from './slow-disk.ts';
-import { eventually } from './wait.ts';
+import { startLoad } from '../../lab/clients/load.ts';
+import { fillQuota, recoverQuota } from '../../lab/clients/quota.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { moveLeader, pickFollower, waitForLeader } from '../../lab/cluster/leadership.ts';
+import { isRunning, waitUntilReady } from '../../lab/cluster/member.ts';
+import { addLearner, addMember, promote, removeMember } from '../../lab/cluster/membership.ts';
+import { fetchMemberPage, findSeriesValue, scrape } from '../../lab/cluster/scrape.ts';
+import { kill9, pause, restart, resume } from '../../lab/inject/signals.ts';
+import { slowDownDisk } from '../../lab/inject/slow-disk.ts';
+import { eventually } from '../../lab/wait.ts';
 
 const MiB = 1 << 20;
 

@@ -1,7 +1,7 @@
 import { createServer } from 'node:http';
 import { expect, test } from 'vitest';
-import { startTcpProxy } from './forward.ts';
-import { listen } from './listen.ts';
+import { listen } from '../../lab/fakes/listen.ts';
+import { startTcpProxy } from '../../lab/inject/forward.ts';
 
 test('the proxy switches to a new target, even for keep-alive clients', async () => {
   const [first, second] = await Promise.all(

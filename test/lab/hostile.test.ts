@@ -2,12 +2,12 @@ import { request } from 'node:http';
 import { connect } from 'node:http2';
 import { connect as connectTcp } from 'node:net';
 import { afterEach, expect, test } from 'vitest';
-import { createEtcdApi } from './etcd-api.ts';
-import { GrpcError, openChannel } from './grpc.ts';
-import { startFakeGrpc } from './hostile-grpc.ts';
-import { type HostileKind, startHostileHttp } from './hostile-http.ts';
-import { pickRefusedUrl, startSilentTcp } from './hostile-tcp.ts';
-import { encodeMessage } from './protobuf.ts';
+import { createEtcdApi } from '../../lab/clients/etcd-api.ts';
+import { GrpcError, openChannel } from '../../lab/clients/grpc.ts';
+import { encodeMessage } from '../../lab/clients/protobuf.ts';
+import { startFakeGrpc } from '../../lab/fakes/hostile-grpc.ts';
+import { type HostileKind, startHostileHttp } from '../../lab/fakes/hostile-http.ts';
+import { pickRefusedUrl, startSilentTcp } from '../../lab/fakes/hostile-tcp.ts';
 
 type ResponseSummary = {
   readonly status: number;

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
+import { makeSample } from '../../lab/samples/samples.ts';
 import type { Feed } from '../../src/loop/feed.ts';
 import { runLoop } from '../../src/loop/loop.ts';
 import { createSession } from '../../src/loop/session.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
 import type { ClusterSample, Source } from '../../src/model/sample/sample.ts';
 import { UsageError } from '../../src/text/errors.ts';
-import { makeSample } from '../model/samples.ts';
 
 const makeSampleAt = (seconds: number) => makeSample({ seconds, members: { a: {} } });
 

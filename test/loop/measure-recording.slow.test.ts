@@ -2,13 +2,13 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { sampleCluster, startTimeMs } from '../../lab/samples/samples.ts';
 import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import { openRecorder } from '../../src/collector/recording/recorder.ts';
 import { measureRecording } from '../../src/loop/measure-recording.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
 import { getDiagnosis } from '../../src/model/summary/diagnosis.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
-import { sampleCluster, startTimeMs } from '../model/samples.ts';
 
 const options = { windowSeconds: 5 };
 

@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
+import { type MemberPlan, makePage, sampleCluster } from '../../lab/samples/samples.ts';
 import { sampleFeed } from '../../src/loop/measure.ts';
 import { assessDrains } from '../../src/model/maintenance/can-drain.ts';
 import { assessCluster, needsMoreSamples } from '../../src/model/summary/verdict.ts';
-import { type MemberPlan, makePage, sampleCluster } from '../model/samples.ts';
 
 /** A feed of three members whose sample timestamps are `interval` seconds apart. */
 const createFeed = (interval: number, plan: (seconds: number) => Readonly<Record<string, MemberPlan>>) => async () => ({

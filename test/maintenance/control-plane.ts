@@ -1,17 +1,17 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, type TestContext } from 'vitest';
+import { createFakeKubernetes } from '../../lab/clients/kubernetes-nodes.ts';
+import { startLoad } from '../../lab/clients/load.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import { moveLeader } from '../../lab/cluster/leadership.ts';
+import { isRunning, type LabMember } from '../../lab/cluster/member.ts';
+import type { ClusterOptions } from '../../lab/cluster/options.ts';
+import { openProgram } from '../../lab/terminal/program.ts';
+import type { TerminalOptions } from '../../lab/terminal/terminal.ts';
 import type { CauseId } from '../../src/model/view/cause.ts';
 import { retryUntilPassing, runJsonCheck, writeLenientConfig } from '../cli/check/run-check.ts';
-import { startCluster } from '../lab/cluster.ts';
-import { createFakeKubernetes } from '../lab/kubernetes-nodes.ts';
-import { moveLeader } from '../lab/leadership.ts';
-import { startLoad } from '../lab/load.ts';
-import { isRunning, type LabMember } from '../lab/member.ts';
-import type { ClusterOptions } from '../lab/options.ts';
 import { buildConnectionFlags, runOnCluster } from '../scenarios/program.ts';
-import { openProgram } from '../terminal/program.ts';
-import type { TerminalOptions } from '../terminal/terminal.ts';
 
 export const nodes = ['cp-1', 'cp-2', 'cp-3'] as const;
 export const rke2Names = ['cp-1-1a2b3c4d', 'cp-2-5e6f7a8b', 'cp-3-9c0d1e2f'];

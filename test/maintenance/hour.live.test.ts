@@ -3,13 +3,13 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { shortTimings } from '../cli/short-timings.ts';
+import { moveLeader } from '../../lab/cluster/leadership.ts';
+import { kill9, restart } from '../../lab/inject/signals.ts';
+import { shortTimings } from '../../lab/program/short-timings.ts';
+import type { TerminalOptions } from '../../lab/terminal/terminal.ts';
+import { eventually } from '../../lab/wait.ts';
 import { isAlertLine, setUpDaemons, waitForSamples } from '../daemon/cluster/daemons.ts';
-import { kill9, restart } from '../lab/faults.ts';
-import { moveLeader } from '../lab/leadership.ts';
-import { eventually } from '../lab/wait.ts';
 import { runWithShortTimings } from '../scenarios/with-short-timings.ts';
-import type { TerminalOptions } from '../terminal/terminal.ts';
 import { type ControlPlaneOptions, nodes, rke2Names, startControlPlane } from './control-plane.ts';
 
 runWithShortTimings();

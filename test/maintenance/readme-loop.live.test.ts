@@ -5,12 +5,12 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { expect, test } from 'vitest';
-import { shortTimings } from '../cli/short-timings.ts';
-import { kill9, restart } from '../lab/faults.ts';
-import { waitForLeader } from '../lab/leadership.ts';
-import type { LabMember } from '../lab/member.ts';
-import { sleep } from '../lab/wait.ts';
-import { installPrograms } from '../scenarios/install-programs.ts';
+import { waitForLeader } from '../../lab/cluster/leadership.ts';
+import type { LabMember } from '../../lab/cluster/member.ts';
+import { installPrograms } from '../../lab/hosts/install-programs.ts';
+import { kill9, restart } from '../../lab/inject/signals.ts';
+import { shortTimings } from '../../lab/program/short-timings.ts';
+import { sleep } from '../../lab/wait.ts';
 import { runWithShortTimings } from '../scenarios/with-short-timings.ts';
 import { nodes, rke2Names, startControlPlane } from './control-plane.ts';
 

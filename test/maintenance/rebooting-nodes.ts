@@ -1,10 +1,10 @@
-import { filterTestable } from '../lab/binaries.ts';
-import { startCluster } from '../lab/cluster.ts';
-import { kill9, pause, restart, resume, terminate } from '../lab/faults.ts';
-import { createFakeKubernetes } from '../lab/kubernetes-nodes.ts';
-import { isRunning, type LabMember } from '../lab/member.ts';
-import { eventually, sleep } from '../lab/wait.ts';
-import { createSeededRandom } from '../recovery/scenario.ts';
+import { createFakeKubernetes } from '../../lab/clients/kubernetes-nodes.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import { isRunning, type LabMember } from '../../lab/cluster/member.ts';
+import { kill9, pause, restart, resume, terminate } from '../../lab/inject/signals.ts';
+import { createSeededRandom } from '../../lab/seeded-scenario.ts';
+import { filterTestable } from '../../lab/servers/binaries.ts';
+import { eventually, sleep } from '../../lab/wait.ts';
 import { nodes as names } from './control-plane.ts';
 
 const faults = ['etcd', 'API server', 'none', 'voter', 'kubelet', 'peer port', 'voter'] as const;

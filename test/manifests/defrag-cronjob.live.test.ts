@@ -1,9 +1,9 @@
 // @module-tag safety
 
 import { describe, expect, test, vi } from 'vitest';
-import { runProgram } from '../cli/program.ts';
-import { startCluster } from '../lab/cluster.ts';
-import { fillQuota } from '../lab/quota.ts';
+import { fillQuota } from '../../lab/clients/quota.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import { runProgram } from '../../lab/program/program.ts';
 import { kustomize } from './kubectl.ts';
 import { findTypeErrors } from './kubernetes-types.ts';
 import { getOnlyObject, parseObjects } from './objects.ts';

@@ -1,13 +1,13 @@
 import type { CronJob } from 'kubernetes-types/batch/v1.d.ts';
 import type { Service } from 'kubernetes-types/core/v1.d.ts';
 import { describe, expect, test } from 'vitest';
+import { makeLatestView } from '../../lab/samples/views.ts';
 import { parseDefragRule } from '../../src/actions/model/defrag-rule.ts';
 import { shouldDefragment } from '../../src/actions/model/space.ts';
 import { chooseCommand, createProgram } from '../../src/cli/command-line.ts';
 import { readDefragSettings } from '../../src/cli/options/defrag-settings.ts';
 import type { DefragCommandFlags } from '../../src/cli/run/maintenance/defrag.ts';
 import { planDefrag } from '../../src/model/maintenance/defrag-plan.ts';
-import { makeLatestView } from '../model/views.ts';
 import { getOnlyObject, parseObjects, readText } from './objects.ts';
 import { getCronJobPod, getDaemonSetPod } from './pods.ts';
 

@@ -1,11 +1,11 @@
 import { join } from 'node:path';
+import { makeDaemonState, zeroTotals } from '../../lab/samples/daemon-states.ts';
+import { makeWrites } from '../../lab/samples/samples.ts';
 import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import { collectDaemonMetrics, watchProcess } from '../../src/daemon/http/metrics-page.ts';
 import type { DaemonTotals } from '../../src/daemon/state/daemon-state.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
 import { buildViewFamilies } from '../../src/report/metrics/view-families.ts';
-import { makeDaemonState, zeroTotals } from '../daemon/http/daemon-states.ts';
-import { makeWrites } from '../model/samples.ts';
 
 /** The label names of each metric that the daemon exposes. A metric without any series has an empty set. */
 export type ExposedMetrics = ReadonlyMap<string, ReadonlySet<string>>;

@@ -1,9 +1,9 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { unpackFromSuite } from '../lab/apt.ts';
-import { resolveCachePath } from '../lab/cache.ts';
-import { withLock } from '../lab/lock.ts';
+import { withLock } from '../../lab/lock.ts';
+import { unpackFromSuite } from '../../lab/servers/apt.ts';
+import { resolveCachePath } from '../../lab/servers/cache.ts';
 
 const run = promisify(execFile);
 const root = join(import.meta.dirname, '../..');

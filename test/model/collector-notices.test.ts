@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { sampleCluster } from '../../lab/samples/samples.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
 import { formatViewTable } from '../../src/report/table.ts';
-import { sampleCluster } from './samples.ts';
 
 const notice = 'TLS files changed but are not usable yet';
 

@@ -1,7 +1,7 @@
+import { createFieldDisk, diskBounds, type FieldDisk, findDiskBucket } from '../../lab/inject/field-disks.ts';
+import { type MemberPlan, makePage, type Page, sampleCluster, startTimeMs } from '../../lab/samples/samples.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import { sum } from '../../src/util/math.ts';
-import { createFieldDisk, diskBounds, type FieldDisk, findDiskBucket } from '../lab/field-disks.ts';
-import { type MemberPlan, makePage, type Page, sampleCluster, startTimeMs } from './samples.ts';
 
 export type FieldPlan = {
   readonly disk: FieldDisk;

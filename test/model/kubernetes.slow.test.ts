@@ -1,5 +1,12 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import {
+  formatUtcTime,
+  listAboveInfo,
+  type WatchMode,
+  type WatchResult,
+  watchSamples,
+} from '../../lab/samples/watch-recording.ts';
 import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import type { CheckId } from '../../src/model/core/check-id.ts';
 import { assessDrains } from '../../src/model/maintenance/can-drain.ts';
@@ -7,7 +14,6 @@ import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import { assessCluster, type ClusterVerdict } from '../../src/model/summary/verdict.ts';
 import type { CauseId } from '../../src/model/view/cause.ts';
 import { listTimeline } from './timeline/replay-timeline.ts';
-import { formatUtcTime, listAboveInfo, type WatchMode, type WatchResult, watchSamples } from './watch-recording.ts';
 
 const file = join(import.meta.dirname, '../fixtures/kubernetes/maintenance-hour.ndjson.gz');
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { makePage, sampleCluster, startTimeMs, toMemberId } from '../../lab/samples/samples.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
-import { makePage, sampleCluster, startTimeMs, toMemberId } from './samples.ts';
 
 describe('a monitor', () => {
   test('is empty at first', () => {

@@ -1,9 +1,9 @@
+import { type MemberPlan, makePage, makeSample, toMemberId } from '../../lab/samples/samples.ts';
 import { createWitnessTracker } from '../../src/model/history/witness-tracker.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
 import type { PortState } from '../../src/model/sample/peer-port-sample.ts';
 import type { ClusterSample, MemberSample } from '../../src/model/sample/sample.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
-import { type MemberPlan, makePage, makeSample, toMemberId } from './samples.ts';
 
 /** `deaf`: it receives nothing from the leader, and asks for votes. `hung-disk`: only its raft loop is blocked. */
 export const faults = ['killed', 'frozen', 'powered-off', 'deaf', 'hung-disk'] as const;

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { judgeRun, listMistakes } from './judge.ts';
+import { judgeRun, listMistakes } from '../../lab/oracle/judge.ts';
 
 // recorded-runs.slow.test.ts judges all stored runs.
 test('the first two lines are true throughout a recorded run', async () => {

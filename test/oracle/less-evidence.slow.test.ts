@@ -1,6 +1,9 @@
 import { globSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { removeMemberList, removeMetrics, removeNodes, skewClock } from '../../lab/oracle/reduce-evidence.ts';
+import { formatUtcTime } from '../../lab/samples/watch-recording.ts';
+import { createSeededRandom } from '../../lab/seeded-scenario.ts';
 import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import { findCheck } from '../../src/model/checks/custom-thresholds.ts';
 import { isPresent } from '../../src/model/core/step.ts';
@@ -11,9 +14,6 @@ import type { Finding } from '../../src/model/view/finding.ts';
 import { getCurrentState } from '../../src/model/view/members/member-state.ts';
 import { assessService, type ServiceState } from '../../src/model/view/service.ts';
 import type { ClusterView, MemberView } from '../../src/model/view/view.ts';
-import { formatUtcTime } from '../model/watch-recording.ts';
-import { createSeededRandom } from '../recovery/scenario.ts';
-import { removeMemberList, removeMetrics, removeNodes, skewClock } from './reduce-evidence.ts';
 
 const fixtures = join(import.meta.dirname, '../fixtures');
 const seed = Number(process.env.ETCDOC_TEST_SEED || 1);

@@ -1,7 +1,7 @@
 // @module-tag safety
 
 import { expect, test } from 'vitest';
-import { etcdctl, startTlsNodes } from './tls-nodes.ts';
+import { etcdctl, startTlsNodes } from '../../lab/oracle/tls-nodes.ts';
 
 test('a node names its fault before the restart and after it', async () => {
   await using nodes = await startTlsNodes('systemd', '3.5', 1);

@@ -1,9 +1,9 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { judgeRun } from './judge.ts';
-import { judgePastRun } from './late-opening.ts';
-import { judgeSteadyFaults } from './steady-faults.ts';
+import { judgeRun } from '../../lab/oracle/judge.ts';
+import { judgePastRun } from '../../lab/oracle/late-opening.ts';
+import { judgeSteadyFaults } from '../../lab/oracle/steady-faults.ts';
 
 const directory = join(import.meta.dirname, '../fixtures/oracle');
 

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { warnAboutOldCpu } from '../../scripts/package/maintainer-scripts.ts';
+import { warnAboutOldCpu } from '../../scripts/build/maintainer-scripts.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-cpu-'));
 afterAll(() => rmSync(directory, { recursive: true }));

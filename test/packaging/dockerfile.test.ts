@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { readDockerfile, splitStages } from './dockerfile.ts';
+import { readDockerfile, splitStages } from './tools/dockerfile.ts';
 
 const instructions = readDockerfile();
 const [build, final] = splitStages(instructions);

@@ -2,8 +2,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ConfigMap } from 'kubernetes-types/core/v1.d.ts';
 import { expect, test } from 'vitest';
+import { runProgram } from '../../lab/program/program.ts';
 import { parseConfig } from '../../src/cli/options/parse-config.ts';
-import { runProgram } from '../cli/program.ts';
 import { parseObjects } from '../manifests/objects.ts';
 
 /** Files of earlier releases that stay on hosts and in clusters after an upgrade. */

@@ -4,8 +4,8 @@ import { basename, join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { buildPackage, formats } from '../../scripts/package/formats.ts';
 import { skipFor } from '../skips.ts';
-import { type CopiedHost, copyHost } from './copied-host.ts';
-import { isolationSkipReason } from './isolation.ts';
+import { type CopiedHost, copyHost } from './tools/copied-host.ts';
+import { isolationSkipReason } from './tools/isolation.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-earlier-'));
 let host: CopiedHost;

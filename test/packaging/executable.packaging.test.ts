@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { closeSync, openSync, readSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { resolveProgramFile } from '../cli/program.ts';
+import { resolveProgramFile } from '../../lab/program/program.ts';
 
 test('the executable links only against libc', async () => {
   const needed = execFileSync('ldd', [await resolveProgramFile()], { encoding: 'utf8' });

@@ -1,18 +1,18 @@
 import { chmodSync, mkdtempSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { readBuildVersion, resolveProgramFile } from '../cli/program.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { findFreePort } from '../../lab/cluster/ports.ts';
+import { readBuildVersion, resolveProgramFile } from '../../lab/program/program.ts';
+import { eventually } from '../../lab/wait.ts';
 import { startFromConfigFiles } from '../collector/discovery/config-file-cluster.ts';
-import { startCluster } from '../lab/cluster.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
-import { findFreePort } from '../lab/ports.ts';
-import { eventually } from '../lab/wait.ts';
 import { skipFor } from '../skips.ts';
-import { startCompose } from './compose.ts';
-import { startContainerd } from './containerd.ts';
-import { containerSkipReason } from './isolation.ts';
-import { buildImage, type LocalImage } from './local-image.ts';
-import { runProcess } from './run-process.ts';
+import { startCompose } from './tools/compose.ts';
+import { startContainerd } from './tools/containerd.ts';
+import { containerSkipReason } from './tools/isolation.ts';
+import { buildImage, type LocalImage } from './tools/local-image.ts';
+import { runProcess } from './tools/run-process.ts';
 
 let image: LocalImage;
 beforeAll(async () => {

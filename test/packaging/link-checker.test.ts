@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type FileTree, findDeadLinks, findDeadMentions } from './links.ts';
+import { type FileTree, findDeadLinks, findDeadMentions } from './tools/links.ts';
 
 const toTree = (files: Record<string, string>): FileTree =>
   new Map(Object.entries(files).map(([path, text]) => [path, () => text]));

@@ -7,8 +7,8 @@ import manifest from '../../package.json' with { type: 'json' };
 import { listPackageFiles } from '../../scripts/package/contents.ts';
 import { listCheckoutFiles } from '../../scripts/package/documents.ts';
 import { formats } from '../../scripts/package/formats.ts';
-import { copyCheckout } from './copied-checkout.ts';
-import { findDeadLinks, findDeadMentions, readTree } from './links.ts';
+import { copyCheckout } from './tools/copied-checkout.ts';
+import { findDeadLinks, findDeadMentions, readTree } from './tools/links.ts';
 
 const documents = ['README.md', 'CONTRIBUTING.md', 'CHANGELOG.md', 'SECURITY.md', 'docs'].flatMap(listCheckoutFiles);
 

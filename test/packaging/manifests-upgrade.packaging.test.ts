@@ -1,10 +1,10 @@
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { recordNames } from '../../lab/contract/records.ts';
 import { kustomize } from '../manifests/kubectl.ts';
-import { recordNames } from '../released/records.ts';
 import { skipFor } from '../skips.ts';
-import { type ApiServer, findApiServerSkipReason, startApiServer } from './api-server.ts';
+import { type ApiServer, findApiServerSkipReason, startApiServer } from './tools/api-server.ts';
 
 const skipReason = await findApiServerSkipReason();
 let server: ApiServer;

@@ -3,8 +3,8 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { readBuildVersion } from '../cli/program.ts';
-import { copyCheckout } from './copied-checkout.ts';
+import { readBuildVersion } from '../../lab/program/program.ts';
+import { copyCheckout } from './tools/copied-checkout.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-npm-'));
 afterAll(() => rmSync(directory, { recursive: true }));

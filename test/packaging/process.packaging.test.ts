@@ -4,9 +4,9 @@ import { readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
-import { resolveProgramCommand } from '../cli/program.ts';
-import { listen } from '../lab/listen.ts';
-import { eventually } from '../lab/wait.ts';
+import { listen } from '../../lab/fakes/listen.ts';
+import { resolveProgramCommand } from '../../lab/program/program.ts';
+import { eventually } from '../../lab/wait.ts';
 
 /** Starts the program in its own namespaces with an empty environment, as a container runtime or systemd can. */
 async function startInNamespaces(namespaces: readonly string[], args: readonly string[]) {

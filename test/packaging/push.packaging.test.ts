@@ -6,12 +6,12 @@ import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { unpackFromSuite } from '../lab/apt.ts';
-import { resolveCachePath } from '../lab/cache.ts';
-import { createAuthority, issueServerCert, writePem } from '../lab/certificates.ts';
-import { killChild, removeAtExit, removeDirectory, startChild } from '../lab/children.ts';
-import { findFreePort } from '../lab/ports.ts';
-import { eventually } from '../lab/wait.ts';
+import { killChild, removeAtExit, removeDirectory, startChild } from '../../lab/children.ts';
+import { createAuthority, issueServerCert, writePem } from '../../lab/cluster/certificates.ts';
+import { findFreePort } from '../../lab/cluster/ports.ts';
+import { unpackFromSuite } from '../../lab/servers/apt.ts';
+import { resolveCachePath } from '../../lab/servers/cache.ts';
+import { eventually } from '../../lab/wait.ts';
 
 const unpacked = resolveCachePath('docker-registry');
 /** The type of the list depends on buildah's version. */

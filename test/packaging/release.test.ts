@@ -16,14 +16,16 @@ describe('the release workflow', () => {
   test('checks the tag and installs Go and micromamba before the tests, and publishes the release last', () => {
     const script = steps.map((step) => step.run ?? step.uses).join('\n');
     expect(script).toMatch(/--notes.*setup-go.*setup-micromamba.*\.ci\/run.*--dry-run.*push-image/s);
-    expect(steps.filter(({ run }) => run === 'scripts/release.sh "$GITHUB_REF_NAME"')).toEqual([steps.at(-1)]);
+    expect(steps.filter(({ run }) => run === 'scripts/release/publish.sh "$GITHUB_REF_NAME"')).toEqual([steps.at(-1)]);
   });
 });
 
-describe('scripts/release.sh', () => {
+describe('scripts/release/publish.sh', () => {
   let directory: string;
   const release = (...args: readonly string[]) => {
-    const { status, stdout, stderr } = spawnSync(join(directory, 'scripts/release.sh'), args, { encoding: 'utf8' });
+    const { status, stdout, stderr } = spawnSync(join(directory, 'scripts/release/publish.sh'), args, {
+      encoding: 'utf8',
+    });
     return { status, stdout, stderr };
   };
   const refusal = (line: string) => ({ status: 2, stdout: '', stderr: `release: ${line}\n` });
@@ -31,7 +33,7 @@ describe('scripts/release.sh', () => {
   beforeEach(() => {
     directory = mkdtempSync(join(tmpdir(), 'etcdoc-release-'));
     onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
-    cpSync('scripts/release.sh', join(directory, 'scripts/release.sh'));
+    cpSync('scripts/release/publish.sh', join(directory, 'scripts/release/publish.sh'));
     mkdirSync(join(directory, 'dist'));
     mkdirSync(join(directory, 'test/released/1.2.0'), { recursive: true });
     writeFileSync(join(directory, 'test/released/1.2.0/contract.json'), '{}');

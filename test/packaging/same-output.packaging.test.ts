@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { expect, test } from 'vitest';
-import { resolveProgramFile } from '../cli/program.ts';
+import { resolveProgramFile } from '../../lab/program/program.ts';
 
 // Bun's ahead-of-time compiler is experimental, and the unit tests do not run its code. Node.js is the reference.
 

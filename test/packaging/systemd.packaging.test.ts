@@ -1,13 +1,13 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startCluster } from '../lab/cluster.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
-import { findFreePort } from '../lab/ports.ts';
-import { eventually } from '../lab/wait.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { findFreePort } from '../../lab/cluster/ports.ts';
+import { eventually } from '../../lab/wait.ts';
 import { skipFor } from '../skips.ts';
-import { isolationSkipReason } from './isolation.ts';
-import { bootHost, type SystemdHost } from './systemd-host.ts';
+import { isolationSkipReason } from './tools/isolation.ts';
+import { bootHost, type SystemdHost } from './tools/systemd-host.ts';
 
 let cluster: LabCluster;
 let host: SystemdHost;

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { runProgram } from '../cli/program.ts';
-import { recordNames } from '../released/records.ts';
+import { recordNames } from '../../lab/contract/records.ts';
+import { runProgram } from '../../lab/program/program.ts';
 
 test.each([
   ['systemd/etcdoc.env', /^#?(ETCDOC_\w+)=/gm],

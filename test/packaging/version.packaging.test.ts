@@ -3,8 +3,8 @@ import { appendFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSy
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { hashShippedParts } from '../../scripts/release/shipped-hashes.ts';
-import { copyCheckout } from './copied-checkout.ts';
+import { hashShippedParts } from '../../scripts/build/shipped-hashes.ts';
+import { copyCheckout } from './tools/copied-checkout.ts';
 
 // The tests are the steps of one release, and depend on their order.
 
@@ -51,7 +51,7 @@ test('a release refuses bad arguments and uncommitted changes', () => {
 });
 
 test('a failed release leaves nothing behind', () => {
-  const failed = run('env', 'FAIL_RECORDING=1', 'node', 'scripts/release.ts', 'major');
+  const failed = run('env', 'FAIL_RECORDING=1', 'node', 'scripts/release/main.ts', 'major');
   expect(failed).toMatchObject(makeRefusal(/no cluster.*The checkout is unchanged/s));
   expect(run('git', 'status', '--porcelain').stdout).toBe('');
   expect(listClones()).toEqual([]);
@@ -93,7 +93,7 @@ test('a release can be redone until it is tagged', () => {
   run('git', 'tag', '--delete', 'v7.0.0');
   expect(release('--again')).toMatchObject({ status: 0 });
   // The image is built from the program's sources alone.
-  for (const path of ['manifests', 'schema', 'systemd', 'docs', 'test', 'tsconfig.json'])
+  for (const path of ['manifests', 'schema', 'systemd', 'docs', 'lab', 'test', 'tsconfig.json'])
     rmSync(inCopy(path), { recursive: true });
   expect(buildAndGetVersion()).toBe('7.0.0\n');
 });
@@ -108,7 +108,7 @@ function run(...words: readonly string[]) {
 }
 
 const npm = (...words: readonly string[]) => run('npm', '--silent', ...words);
-const release = (...args: readonly string[]) => run('node', 'scripts/release.ts', ...args);
+const release = (...args: readonly string[]) => run('node', 'scripts/release/main.ts', ...args);
 const makeRefusal = (message: RegExp) => ({ status: 1, stderr: expect.stringMatching(message) });
 const read = (path: string) => readFileSync(inCopy(path), 'utf8');
 const listClones = () => readdirSync(scratch).filter((name) => name.startsWith('etcdoc-'));

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { skipUnless } from '../skips.ts';
-import { type CondaProgram, canFetchCondaProgram, fetchCondaProgram } from './conda-forge.ts';
+import { type CondaProgram, canFetchCondaProgram, fetchCondaProgram } from './tools/conda-forge.ts';
 
 const actionlint: CondaProgram = { name: 'actionlint', version: '1.7' };
 /** actionlint passes each `run` step to shellcheck, and silently omits that check if it cannot find the program. */

@@ -1,8 +1,8 @@
 // @module-tag safety
 
 import { describe, expect, test } from 'vitest';
-import { filterTestable } from '../lab/binaries.ts';
-import { startMachines } from './machines.ts';
+import { startMachines } from '../../lab/hosts/machines.ts';
+import { filterTestable } from '../../lab/servers/binaries.ts';
 import { createOperator } from './operator.ts';
 
 const replacement = ['snapshot', 'remove', 'add', 'join', 'promote'];

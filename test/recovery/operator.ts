@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
-import { eventually } from '../lab/wait.ts';
-import type { Machines } from './machines.ts';
+import type { Machines } from '../../lab/hosts/machines.ts';
+import { eventually } from '../../lab/wait.ts';
 
 type Stage = { id: string; state: string; steps: { where: string | null; command: string | null }[] };
 

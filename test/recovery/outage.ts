@@ -1,6 +1,6 @@
-import { eventually } from '../lab/wait.ts';
-import type { Machines } from './machines.ts';
-import { createSeededRandom, type Scenario } from './scenario.ts';
+import type { Machines } from '../../lab/hosts/machines.ts';
+import { createSeededRandom, type Scenario } from '../../lab/seeded-scenario.ts';
+import { eventually } from '../../lab/wait.ts';
 
 /** A host's state, read from etcd's API and the file system rather than from etcdoc. */
 export type HostState = {

@@ -1,8 +1,9 @@
 import { closeSync, openSync, readdirSync, readFileSync, readSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { eventually } from '../lab/wait.ts';
+import type { Machines } from '../../lab/hosts/machines.ts';
+import { createSeededRandom, type Scenario } from '../../lab/seeded-scenario.ts';
+import { eventually } from '../../lab/wait.ts';
 import { type Block, type JsonGuide, listStatements, rescueQuorum } from './guide-json.ts';
-import type { Machines } from './machines.ts';
 import {
   buildApiCommand,
   emptyCluster,
@@ -12,7 +13,6 @@ import {
   listServingClusters,
   type Outage,
 } from './outage.ts';
-import { createSeededRandom, type Scenario } from './scenario.ts';
 
 export type Referee = ReturnType<typeof createReferee>;
 

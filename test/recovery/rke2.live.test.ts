@@ -1,7 +1,7 @@
 // @module-tag safety
 
 import { expect, test } from 'vitest';
-import { startMachines } from './machines.ts';
+import { startMachines } from '../../lab/hosts/machines.ts';
 import { createOperator } from './operator.ts';
 
 const rescue = 'etcdoc rescue quorum';

@@ -2,10 +2,10 @@
 
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { startMachines } from './machines.ts';
+import { startMachines } from '../../lab/hosts/machines.ts';
+import { generateScenario, type Scenario } from '../../lab/seeded-scenario.ts';
 import { causeOutage } from './outage.ts';
 import { createReferee } from './referee.ts';
-import { generateScenario, type Scenario } from './scenario.ts';
 import { createTiredOperator } from './tired-operator.ts';
 
 // ETCDOC_TEST_RUNS=50 runs 50 seeds from ETCDOC_TEST_SEED on, five at a time unless --maxConcurrency is given.

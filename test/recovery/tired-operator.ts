@@ -1,7 +1,7 @@
+import { createSeededRandom, type Scenario } from '../../lab/seeded-scenario.ts';
 import { type Block, isGuideCommand, type JsonGuide, listStageBlocks, rescueQuorum, toBlocks } from './guide-json.ts';
 import { emptyCluster, type Outage } from './outage.ts';
 import type { Referee } from './referee.ts';
-import { createSeededRandom, type Scenario } from './scenario.ts';
 
 type OperatorContext = {
   readonly scenario: Scenario;

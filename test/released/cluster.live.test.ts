@@ -1,6 +1,6 @@
 import { afterAll, beforeAll } from 'vitest';
-import { startCluster } from '../lab/cluster.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
 import { testCompatibility } from './compatibility.ts';
 
 let started: LabCluster | undefined;

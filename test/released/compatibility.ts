@@ -3,11 +3,11 @@ import { existsSync, readFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import type { LabCluster } from '../lab/lab-cluster.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { type Contract, listRemoved } from '../../lab/contract/contract.ts';
+import { type Part, partsWithOwnInput, probes } from '../../lab/contract/parts.ts';
+import { locateRecord, recordNames } from '../../lab/contract/records.ts';
 import { exceptions } from './exceptions.ts';
-import { type Contract, listRemoved } from './probes/contract.ts';
-import { type Part, partsWithOwnInput, probes } from './probes/parts.ts';
-import { locateRecord, recordNames } from './records.ts';
 
 /** Tests that the program keeps one part of every release's contract, and that each exception is still needed. */
 export function testCompatibility(part: Part, cluster: () => LabCluster = failWithoutCluster): void {

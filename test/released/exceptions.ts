@@ -1,4 +1,4 @@
-import type { Part } from './probes/parts.ts';
+import type { Part } from '../../lab/contract/parts.ts';
 
 /** A deliberate break of compatibility, made because the old behavior was wrong. */
 export type Exception = {

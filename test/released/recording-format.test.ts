@@ -1,9 +1,9 @@
 import { globSync, readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
+import { listFields, parseJsonOutput } from '../../lab/contract/json-fields.ts';
 import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import { toRecordedSample } from '../../src/collector/recording/recording-format.ts';
-import { listFields, parseJsonOutput } from './probes/json-fields.ts';
 
 test.each(globSync('test/released/*/recordings/*.gz'))('%s loads with every sample and every field', async (file) => {
   const stored = parseJsonOutput(gunzipSync(readFileSync(file)).toString()).flatMap(

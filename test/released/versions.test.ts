@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { recordNames } from './records.ts';
+import { recordNames } from '../../lab/contract/records.ts';
 
 const readJson = (path: string) => JSON.parse(readFileSync(path, 'utf8'));
 const sortNewestFirst = (versions: Iterable<string>) =>

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
+import { makeClusterView, makeMemberView } from '../../lab/samples/views.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
 import { formatTerminalReport } from '../../src/report/check-text.ts';
 import { measureWidth } from '../../src/text/width.ts';
-import { makeClusterView, makeMemberView } from '../model/views.ts';
 import { replayUntil } from '../ui/replay/replay.ts';
 import { scenarios } from '../ui/scenarios.ts';
 

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
+import { makeTroubledView } from '../../lab/samples/views.ts';
 import { formatCheckJson } from '../../src/report/check-json.ts';
 import { formatCheckReport } from '../../src/report/check-text.ts';
 import { buildViewFamilies } from '../../src/report/metrics/view-families.ts';
-import { makeTroubledView } from '../model/views.ts';
 import { checkReportShape } from './check-shape.ts';
 
 // A renamed cause is listed under both names, so that consumers that match the former name keep working.

@@ -1,5 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import { describe, expect, test } from 'vitest';
+import { makeSample, sampleCluster, startTimeMs } from '../../lab/samples/samples.ts';
+import { makeHealthyView, makeLatestView, makeTroubledView } from '../../lab/samples/views.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
 import { formatCheckJson } from '../../src/report/check-json.ts';
@@ -9,8 +11,6 @@ import { colorizeReport } from '../../src/report/colorize.ts';
 import type { ReportOptions } from '../../src/report/report-options.ts';
 import { redactUrls } from '../../src/text/clean.ts';
 import { measureWidth } from '../../src/text/width.ts';
-import { makeSample, sampleCluster, startTimeMs } from '../model/samples.ts';
-import { makeHealthyView, makeLatestView, makeTroubledView } from '../model/views.ts';
 
 const formatReport = (view: ClusterView, options: Partial<ReportOptions> = {}) =>
   formatCheckReport(view, { failOn: 'critical', ...options });

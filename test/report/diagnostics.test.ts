@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { makeHealthyView, makeLatestView, makeTroubledView } from '../../lab/samples/views.ts';
 import { diagnosticEntries } from '../../src/diagnostics/diagnostics.ts';
 import { assessCluster, levelsToExitCode } from '../../src/model/summary/verdict.ts';
 import {
@@ -7,7 +8,6 @@ import {
   formatDiagnosticResult,
 } from '../../src/report/diagnostic-report.ts';
 import { formatNoSample, formatNoSampleJson } from '../../src/report/no-sample.ts';
-import { makeHealthyView, makeLatestView, makeTroubledView } from '../model/views.ts';
 import { checkReportShape } from './check-shape.ts';
 
 const result = {

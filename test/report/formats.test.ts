@@ -1,14 +1,13 @@
-import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { renderCsvColumnsFile } from '../../scripts/csv-columns-file.ts';
+import { makeHealthyView, makeLatestView, makeTroubledView } from '../../lab/samples/views.ts';
 import type { DistributionId } from '../../src/model/commands/distributions.ts';
 import { metricIds, metricRegistry } from '../../src/model/metrics/registry.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
 import { formatCheckReport } from '../../src/report/check-text.ts';
 import { csvMetricColumns } from '../../src/report/csv.ts';
+import { csvColumns } from '../../src/report/csv-columns.ts';
 import { batchFormatters } from '../../src/report/formats.ts';
 import { measureWidth } from '../../src/text/width.ts';
-import { makeHealthyView, makeLatestView, makeTroubledView } from '../model/views.ts';
 import { checkReportShape } from './check-shape.ts';
 
 const getFormatter = (id: string) => {
@@ -78,8 +77,7 @@ describe('csv', () => {
   });
 
   test('the generated column order is up to date: npm run generate', () => {
-    const written = readFileSync(new URL('../../src/report/csv-columns.ts', import.meta.url), 'utf8');
-    expect(written).toBe(renderCsvColumnsFile(csvMetricColumns));
+    expect(csvColumns).toEqual(csvMetricColumns);
   });
 
   test.each(['=cmd|A1', '+1', '-1', '@SUM(A1)'])('prevents spreadsheet formula injection by the name %s', (name) => {

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
+import { makeTroubledView } from '../../lab/samples/views.ts';
 import { getBadge } from '../../src/model/summary/states.ts';
 import { assessCluster } from '../../src/model/summary/verdict.ts';
 import { blankView, type ClusterView } from '../../src/model/view/view.ts';
 import { formatBriefReport, formatCheckReport, formatTerminalReport } from '../../src/report/check-text.ts';
 import { colorizeReport } from '../../src/report/colorize.ts';
 import { batchFormatters } from '../../src/report/formats.ts';
-import { makeTroubledView } from '../model/views.ts';
 import { replayUntil } from '../ui/replay/replay.ts';
 
 const options = { failOn: 'critical' } as const;

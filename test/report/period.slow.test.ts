@@ -1,4 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { readTruth } from '../../lab/oracle/truth.ts';
+import { type MemberPlan, makePage, makeSample, sampleCluster, startTimeMs } from '../../lab/samples/samples.ts';
 import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import { createMonitor, screenOptions } from '../../src/model/monitor.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
@@ -8,8 +10,6 @@ import { renderPeriodReport } from '../../src/report/period/period-report.ts';
 import { summarizePeriod } from '../../src/report/period/summary.ts';
 import { joinNames } from '../../src/util/format.ts';
 import { sumBy } from '../../src/util/math.ts';
-import { type MemberPlan, makePage, makeSample, sampleCluster, startTimeMs } from '../model/samples.ts';
-import { readTruth } from '../oracle/truth.ts';
 
 async function buildPeriod(
   samples: AsyncIterable<ClusterSample> | Iterable<ClusterSample>,

@@ -1,9 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
+import { makeTroubledView } from '../../lab/samples/views.ts';
 import { formatCheckJson } from '../../src/report/check-json.ts';
 import { buildCheckJsonSchema } from '../../src/report/schema/check-v1.ts';
 import { replayFixture } from '../model/timeline/replay-timeline.ts';
-import { makeTroubledView } from '../model/views.ts';
 import { checkPublishedSchemas, checkReportShape, publishedSchema } from './check-shape.ts';
 
 const from = { etcdoc: '1.2.3', host: 'cp-1', asked: ['http://a:2379'], recorded: false, samples: 2, rules: 'etcdoc' };

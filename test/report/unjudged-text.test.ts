@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
+import { makeHealthyView, makeReading } from '../../lab/samples/views.ts';
 import type { Reading } from '../../src/model/core/reading.ts';
 import { formatCheckJson } from '../../src/report/check-json.ts';
 import { formatBriefReport, formatCheckReport } from '../../src/report/check-text.ts';
-import { makeHealthyView, makeReading } from '../model/views.ts';
 import { checkReportShape } from './check-shape.ts';
 
 // Evaluating RTTs takes a minute, but `check` samples for five seconds, so it reports suspicious early values first.

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
+import { makePage, sampleCluster } from '../../lab/samples/samples.ts';
 import type { DistributionId } from '../../src/model/commands/distributions.ts';
 import { addUpgradeAdvice } from '../../src/model/maintenance/upgrade-advice.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
 import { wrapStep } from '../../src/report/text-layout.ts';
-import { makePage, sampleCluster } from '../model/samples.ts';
 
 /** Releases that get different advice: the first and last patch of each minor release, and some in between. */
 const versions = [

@@ -3,8 +3,6 @@
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { assessDrains } from '../../src/model/maintenance/can-drain.ts';
-import { retryUntilPassing } from '../cli/check/run-check.ts';
 import {
   createAuthority,
   issueClientCert,
@@ -13,8 +11,10 @@ import {
   makeExpiredOptions,
   writeAuthority,
   writePem,
-} from '../lab/certificates.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
+} from '../../lab/cluster/certificates.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { assessDrains } from '../../src/model/maintenance/can-drain.ts';
+import { retryUntilPassing } from '../cli/check/run-check.ts';
 import { getClusterPki, selectClusters, setUpLab } from './lab.ts';
 import { runOnCluster } from './program.ts';
 import { getMemberRow, isClusterHealthy } from './view-queries.ts';

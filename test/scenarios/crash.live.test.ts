@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { kill9, restart } from '../lab/faults.ts';
-import { pickFollower, waitForLeader } from '../lab/leadership.ts';
+import { pickFollower, waitForLeader } from '../../lab/cluster/leadership.ts';
+import { kill9, restart } from '../../lab/inject/signals.ts';
 import { selectClusters, setUpLab, waitForLeaderInView } from './lab.ts';
 import { getMemberRow, hasResolved, isClusterHealthy, listFindingKeys } from './view-queries.ts';
 

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { runProgram } from '../../lab/program/program.ts';
 import { retryUntilPassing } from '../cli/check/run-check.ts';
-import { runProgram } from '../cli/program.ts';
-import { startCluster } from '../lab/cluster.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
 import { selectClusters } from './lab.ts';
 
 describe.each(

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
-import type { LabCluster } from '../lab/lab-cluster.ts';
-import { pickFollower } from '../lab/leadership.ts';
-import { startLoad } from '../lab/load.ts';
-import { fillQuota, recoverQuota } from '../lab/quota.ts';
-import { slowDownDisk } from '../lab/slow-disk.ts';
-import { eventually } from '../lab/wait.ts';
+import { startLoad } from '../../lab/clients/load.ts';
+import { fillQuota, recoverQuota } from '../../lab/clients/quota.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { pickFollower } from '../../lab/cluster/leadership.ts';
+import { slowDownDisk } from '../../lab/inject/slow-disk.ts';
+import { eventually } from '../../lab/wait.ts';
 import { listOtherMembers, selectClusters, setUpLab } from './lab.ts';
 import { getFinding, getMemberRow, hasResolved, isClusterHealthy, listFindingKeys } from './view-queries.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { kill9 } from '../lab/faults.ts';
-import { pickFollower } from '../lab/leadership.ts';
+import { pickFollower } from '../../lab/cluster/leadership.ts';
+import { kill9 } from '../../lab/inject/signals.ts';
 import { setUpLab } from './lab.ts';
 import { getHealthLabels, listFindingKeys } from './view-queries.ts';
 import { startWatch } from './watch.ts';

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
+import { startLoad } from '../../lab/clients/load.ts';
+import { pickFollower } from '../../lab/cluster/leadership.ts';
+import { slowDownDisk } from '../../lab/inject/slow-disk.ts';
 import { getDiagnosis } from '../../src/model/summary/diagnosis.ts';
 import { assessCluster } from '../../src/model/summary/verdict.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
-import { pickFollower } from '../lab/leadership.ts';
-import { startLoad } from '../lab/load.ts';
-import { slowDownDisk } from '../lab/slow-disk.ts';
 import { setUpLab } from './lab.ts';
 import { startWatch } from './watch.ts';
 

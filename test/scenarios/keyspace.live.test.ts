@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { runProgram } from '../cli/program.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { runProgram } from '../../lab/program/program.ts';
 import { selectClusters, setUpLab } from './lab.ts';
 
 const lab = setUpLab();

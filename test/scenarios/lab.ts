@@ -1,14 +1,14 @@
 import { join } from 'node:path';
 import { afterEach } from 'vitest';
+import type { Authority, PemFiles } from '../../lab/cluster/certificates.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { waitForLeader } from '../../lab/cluster/leadership.ts';
+import type { LabMember } from '../../lab/cluster/member.ts';
+import type { ClusterOptions } from '../../lab/cluster/options.ts';
+import { filterTestable } from '../../lab/servers/binaries.ts';
+import { eventually } from '../../lab/wait.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
-import { filterTestable } from '../lab/binaries.ts';
-import type { Authority, PemFiles } from '../lab/certificates.ts';
-import { startCluster } from '../lab/cluster.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
-import { waitForLeader } from '../lab/leadership.ts';
-import type { LabMember } from '../lab/member.ts';
-import type { ClusterOptions } from '../lab/options.ts';
-import { eventually } from '../lab/wait.ts';
 import { getMemberRow, isClusterHealthy } from './view-queries.ts';
 import { startWatch, type Watch, type WatchOptions } from './watch.ts';
 

@@ -5,10 +5,10 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { installPrograms } from '../../lab/hosts/install-programs.ts';
+import { type LayoutCluster, startLayout } from '../../lab/hosts/layouts.ts';
 import { retryUntilPassing, writeLenientConfig } from '../cli/check/run-check.ts';
-import { type LayoutCluster, startLayout } from '../lab/layouts.ts';
 import { needsRoot } from '../skips.ts';
-import { installPrograms } from './install-programs.ts';
 import { runWithShortTimings } from './with-short-timings.ts';
 
 runWithShortTimings();

@@ -1,11 +1,11 @@
 import { expect, onTestFinished, test } from 'vitest';
+import { startKubernetesLoad } from '../../lab/clients/kubernetes-load.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import { pickFollower, waitForLeader } from '../../lab/cluster/leadership.ts';
+import { kill9, restart } from '../../lab/inject/signals.ts';
+import { filterTestable } from '../../lab/servers/binaries.ts';
+import { eventually } from '../../lab/wait.ts';
 import { runTextCheck, writeLenientConfig } from '../cli/check/run-check.ts';
-import { filterTestable } from '../lab/binaries.ts';
-import { startCluster } from '../lab/cluster.ts';
-import { kill9, restart } from '../lab/faults.ts';
-import { startKubernetesLoad } from '../lab/kubernetes-load.ts';
-import { pickFollower, waitForLeader } from '../lab/leadership.ts';
-import { eventually } from '../lab/wait.ts';
 
 test.each(filterTestable('3.4', '3.6'))('on etcd %s, check names a leader that has restarted', async (version) => {
   const cluster = await startCluster({ members: 3, version, names: ['cp-1', 'cp-2', 'cp-3'] });

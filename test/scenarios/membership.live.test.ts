@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
+import { pickFollower } from '../../lab/cluster/leadership.ts';
+import type { LabMember } from '../../lab/cluster/member.ts';
+import { addLearner, addMember, promote, removeMember } from '../../lab/cluster/membership.ts';
+import { restart } from '../../lab/inject/signals.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
-import { restart } from '../lab/faults.ts';
-import { pickFollower } from '../lab/leadership.ts';
-import type { LabMember } from '../lab/member.ts';
-import { addLearner, addMember, promote, removeMember } from '../lab/membership.ts';
 import { selectClusters, setUpLab } from './lab.ts';
 import { getMemberRow, isClusterHealthy, listFindingKeys } from './view-queries.ts';
 

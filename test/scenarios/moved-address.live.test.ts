@@ -1,14 +1,14 @@
 import { delimiter, dirname } from 'node:path';
 import { expect, test } from 'vitest';
+import { pickFollower } from '../../lab/cluster/leadership.ts';
+import { launchMember, waitUntilReady } from '../../lab/cluster/member.ts';
+import { findFreePort } from '../../lab/cluster/ports.ts';
+import { runShellLine } from '../../lab/hosts/run-shell-line.ts';
+import { terminate } from '../../lab/inject/signals.ts';
+import { resolveEtcdBinary } from '../../lab/servers/binaries.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
-import { resolveEtcdBinary } from '../lab/binaries.ts';
-import { terminate } from '../lab/faults.ts';
-import { pickFollower } from '../lab/leadership.ts';
-import { launchMember, waitUntilReady } from '../lab/member.ts';
-import { findFreePort } from '../lab/ports.ts';
 import { getCommand } from '../model/steps.ts';
 import { setUpLab } from './lab.ts';
-import { runShellLine } from './run-shell-line.ts';
 import { getMemberRow, isClusterHealthy } from './view-queries.ts';
 
 const lab = setUpLab();

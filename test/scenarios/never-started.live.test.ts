@@ -1,10 +1,10 @@
 // @module-tag safety
 
 import { expect, test } from 'vitest';
-import { addLearner } from '../lab/membership.ts';
+import { addLearner } from '../../lab/cluster/membership.ts';
 import { getCommand } from '../model/steps.ts';
+import { createRescueFollower } from './advice/follow-rescue.ts';
 import { selectClusters, setUpLab } from './lab.ts';
-import { createRescueFollower } from './troubles/follow-rescue.ts';
 import { getMemberRow } from './view-queries.ts';
 
 const lab = setUpLab();

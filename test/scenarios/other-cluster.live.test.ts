@@ -2,15 +2,15 @@
 
 import { rmSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { pickFollower } from '../../lab/cluster/leadership.ts';
+import { launchMember, waitUntilReady } from '../../lab/cluster/member.ts';
+import { addLearner } from '../../lab/cluster/membership.ts';
+import { kill9, terminate } from '../../lab/inject/signals.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
-import { kill9, terminate } from '../lab/faults.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
-import { pickFollower } from '../lab/leadership.ts';
-import { launchMember, waitUntilReady } from '../lab/member.ts';
-import { addLearner } from '../lab/membership.ts';
 import { getCommand, toStepTexts } from '../model/steps.ts';
+import { createRescueFollower } from './advice/follow-rescue.ts';
 import { selectClusters, setUpLab } from './lab.ts';
-import { createRescueFollower } from './troubles/follow-rescue.ts';
 import { getMemberRow, isClusterHealthy } from './view-queries.ts';
 import { startWatch, type Watch } from './watch.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { pickFollower, waitForLeader } from '../lab/leadership.ts';
+import { pickFollower, waitForLeader } from '../../lab/cluster/leadership.ts';
 import { listOtherMembers, selectClusters, setUpLab } from './lab.ts';
 import { getMemberRow, isClusterHealthy, listFindingKeys } from './view-queries.ts';
 

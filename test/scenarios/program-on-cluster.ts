@@ -2,10 +2,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll } from 'vitest';
-import { type ProcessResult, runProgram } from '../cli/program.ts';
-import { startCluster } from '../lab/cluster.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
-import { type Load, startLoad } from '../lab/load.ts';
+import { type Load, startLoad } from '../../lab/clients/load.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { type ProcessResult, runProgram } from '../../lab/program/program.ts';
 
 /** An mTLS cluster under light load. `run` starts etcdoc with the cluster's ETCDCTL_* variables. */
 export type ProgramOnCluster = {

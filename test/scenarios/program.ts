@@ -1,5 +1,5 @@
-import { type ProcessResult, runProgram } from '../cli/program.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { type ProcessResult, runProgram } from '../../lab/program/program.ts';
 
 export function buildConnectionFlags({ endpoints, tls }: Pick<LabCluster, 'endpoints' | 'tls'>): string[] {
   const files = tls === undefined ? [] : ['--cacert', tls.ca, '--cert', tls.cert, '--key', tls.key];

@@ -2,9 +2,9 @@ import { spawnSync } from 'node:child_process';
 import { copyFileSync, mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { resolveProgramCommand, resolveProgramFile } from '../cli/program.ts';
-import { startCluster } from '../lab/cluster.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
+import { startCluster } from '../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { resolveProgramCommand, resolveProgramFile } from '../../lab/program/program.ts';
 import { pemVariants } from '../system/pem/pem-variants.ts';
 
 // Runs the fix that each error suggests, and checks that etcdoc and etcdctl reach a real etcd with the new file.

@@ -1,8 +1,8 @@
+import type { LabMember } from '../../lab/cluster/member.ts';
+import { toMemberId } from '../../lab/samples/samples.ts';
 import { createShape } from '../../src/model/sample/metric-set.ts';
 import type { ClusterSample, MemberSample } from '../../src/model/sample/sample.ts';
 import { getMaxRevision } from '../../src/model/view/revision.ts';
-import type { LabMember } from '../lab/member.ts';
-import { toMemberId } from '../model/samples.ts';
 
 /**
  * Replaces the IDs and URLs of the synthetic members (a, b, c, ...) with those of real members, so that the commands

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { kill9, pause, restart, resume } from '../lab/faults.ts';
-import { pickFollower, waitForLeader } from '../lab/leadership.ts';
+import { pickFollower, waitForLeader } from '../../lab/cluster/leadership.ts';
+import { kill9, pause, restart, resume } from '../../lab/inject/signals.ts';
 import { listOtherMembers, selectClusters, setUpLab, waitForLeaderInView } from './lab.ts';
 import { getFinding, getMemberRow, hasResolved, isClusterHealthy, listFindingKeys } from './view-queries.ts';
 

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
+import { startLoad } from '../../lab/clients/load.ts';
+import { pickFollower, waitForLeader } from '../../lab/cluster/leadership.ts';
+import type { LabMember } from '../../lab/cluster/member.ts';
+import { slowDownDisk } from '../../lab/inject/slow-disk.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
-import { pickFollower, waitForLeader } from '../lab/leadership.ts';
-import { startLoad } from '../lab/load.ts';
-import type { LabMember } from '../lab/member.ts';
-import { slowDownDisk } from '../lab/slow-disk.ts';
 import { listOtherMembers, selectClusters, setUpLab } from './lab.ts';
 import { getHealthLabels, isClusterHealthy, listFindingKeys } from './view-queries.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { restart } from '../lab/faults.ts';
-import { pickFollower, waitForLeader } from '../lab/leadership.ts';
+import { pickFollower, waitForLeader } from '../../lab/cluster/leadership.ts';
+import { restart } from '../../lab/inject/signals.ts';
 import { setUpLab } from './lab.ts';
 import { getMemberRow, isClusterHealthy, listFindingKeys } from './view-queries.ts';
 

@@ -1,13 +1,13 @@
 // @module-tag safety
 import { expect, test } from 'vitest';
+import { startLoad } from '../../lab/clients/load.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { pickFollower, waitForLeader } from '../../lab/cluster/leadership.ts';
+import { slowDownBackend, slowDownWalWrites } from '../../lab/inject/slow-disk.ts';
+import { runProgram } from '../../lab/program/program.ts';
+import { eventually } from '../../lab/wait.ts';
 import { assessDrains } from '../../src/model/maintenance/can-drain.ts';
 import { retryUntilPassing } from '../cli/check/run-check.ts';
-import { runProgram } from '../cli/program.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
-import { pickFollower, waitForLeader } from '../lab/leadership.ts';
-import { startLoad } from '../lab/load.ts';
-import { slowDownBackend, slowDownWalWrites } from '../lab/slow-disk.ts';
-import { eventually } from '../lab/wait.ts';
 import { listOtherMembers, setUpLab } from './lab.ts';
 import { getHealthLabels } from './view-queries.ts';
 import { runWithShortTimings } from './with-short-timings.ts';

@@ -1,11 +1,11 @@
+import { toLabConnection } from '../../lab/cluster/connection.ts';
+import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
 import { createPoller, type Poller } from '../../src/collector/poll/poller.ts';
 import type { Connection } from '../../src/collector/transport/connection.ts';
 import type { Thresholds } from '../../src/model/metrics/thresholds.ts';
 import { createMonitor, type Monitor } from '../../src/model/monitor.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
 import { sampleDeadlineMs } from '../collector/polling.ts';
-import { toLabConnection } from '../lab/connection.ts';
-import type { LabCluster } from '../lab/lab-cluster.ts';
 import { lenientThresholds } from './lenient-thresholds.ts';
 import { summarizeView } from './view-queries.ts';
 

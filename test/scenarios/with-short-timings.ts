@@ -1,5 +1,5 @@
 import { beforeAll, vi } from 'vitest';
-import { resolveProgramFile } from '../cli/program.ts';
+import { resolveProgramFile } from '../../lab/program/program.ts';
 
 /** Makes the calling file's tests run the executable with shortened waits. Call it before registering other hooks. */
 export function runWithShortTimings(): void {

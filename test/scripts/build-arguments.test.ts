@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { parseBuildArguments } from '../../scripts/build-arguments.ts';
-import { getHostArchitecture } from '../../scripts/executable.ts';
+import { parseBuildArguments } from '../../scripts/build/arguments.ts';
+import { getHostArchitecture } from '../../scripts/build/executable.ts';
 
 test.each([
   [[], { architectures: ['x64', 'arm64'], allowAot: true, directory: 'dist' }],

@@ -2,10 +2,10 @@ import { readdirSync } from 'node:fs';
 import { build } from 'esbuild';
 import { expect, test } from 'vitest';
 import lock from '../../package-lock.json' with { type: 'json' };
+import { dependencyPatches, listVersionMismatches } from '../../scripts/build/dependency-patches.ts';
+import { programOptions } from '../../scripts/build/program-options.ts';
+import { listBundledPackages } from '../../scripts/build/third-party-notices.ts';
 import workspace from '../../scripts/bundled/package.json' with { type: 'json' };
-import { dependencyPatches, listVersionMismatches } from '../../scripts/dependency-patches.ts';
-import { programOptions } from '../../scripts/program-options.ts';
-import { listBundledPackages } from '../../scripts/third-party-notices.ts';
 
 const bundle = await build({
   ...programOptions,

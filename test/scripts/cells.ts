@@ -1,4 +1,4 @@
-import type { Cell } from '../terminal/terminal.ts';
+import type { Cell } from '../../lab/terminal/terminal.ts';
 
 /** Builds one terminal cell for each character. The cells are unstyled by default. */
 export function makeCells(text: string, style: Partial<Cell> = {}): Cell[] {

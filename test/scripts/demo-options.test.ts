@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { parseDemoOptions } from '../../scripts/demo-options.ts';
+import { parseDemoOptions } from '../../scripts/demo/options.ts';
 
 test('passes unknown arguments to the program, in order', () => {
   expect(parseDemoOptions(['--window', '30s', '-d', '1'])).toEqual({

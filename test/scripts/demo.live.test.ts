@@ -3,15 +3,15 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { canKeepDataInMemory } from '../../scripts/data-in-memory.ts';
+import { canSimulateDisk } from '../../lab/inject/delay-fsync.ts';
+import { countRespondingMembers } from '../../lab/terminal/screen-queries.ts';
+import { openTerminal } from '../../lab/terminal/terminal.ts';
+import { eventually } from '../../lab/wait.ts';
+import { canKeepDataInMemory } from '../../scripts/shared/data-in-memory.ts';
 import { writeLenientConfig } from '../cli/check/run-check.ts';
-import { canSimulateDisk } from '../lab/delay-fsync.ts';
-import { eventually } from '../lab/wait.ts';
-import { countRespondingMembers } from '../terminal/screen-queries.ts';
-import { openTerminal } from '../terminal/terminal.ts';
 
 const root = join(import.meta.dirname, '../..');
-const demo = [join(root, 'scripts/demo.ts')];
+const demo = [join(root, 'scripts/demo/main.ts')];
 const makeMarkedEnv = (mark: string) => ({ ...process.env, DEMO_UNDER_TEST: mark });
 
 test('without a terminal the demo prints three samples of a real cluster, exits 0 and leaves nothing', async () => {

@@ -7,7 +7,7 @@ import {
   incidents,
   listNames,
   selectByName,
-} from '../../scripts/faults/catalogue.ts';
+} from '../../lab/faults/catalogue.ts';
 
 test('each name and alias belongs to one fault', () => {
   const names = catalogue.flatMap(listNames);

@@ -4,11 +4,11 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { bundleProgram } from '../../scripts/bundle.ts';
-import { renderBundleNotices } from '../../scripts/third-party-notices.ts';
-import { readBuildVersion } from '../cli/program.ts';
-import { eventually } from '../lab/wait.ts';
-import { copyCheckout } from '../packaging/copied-checkout.ts';
+import { readBuildVersion } from '../../lab/program/program.ts';
+import { eventually } from '../../lab/wait.ts';
+import { bundleProgram } from '../../scripts/build/bundle.ts';
+import { renderBundleNotices } from '../../scripts/build/third-party-notices.ts';
+import { copyCheckout } from '../packaging/tools/copied-checkout.ts';
 
 const run = promisify(execFile);
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-package-'));

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { regenerateVersionedFiles } from '../../scripts/version-in-files.ts';
+import { regenerateVersionedFiles } from '../../scripts/generate/version-in-files.ts';
 
 const root = new URL('../../', import.meta.url);
 const readme = readFileSync(new URL('README.md', root), 'utf8');

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { terminalThemes } from '../../scripts/picture/colors.ts';
+import { terminalThemes } from '../../lab/terminal/colors.ts';
+import { openTerminal } from '../../lab/terminal/terminal.ts';
 import { renderRowSvg } from '../../scripts/picture/row-svg.ts';
 import { captureScreen, renderScreenSvg } from '../../scripts/picture/screen-svg.ts';
-import { openTerminal } from '../terminal/terminal.ts';
 import { makeCells } from './cells.ts';
 
 const renderText = (text: string, style = {}) => renderRowSvg(makeCells(text, style), terminalThemes.dark);

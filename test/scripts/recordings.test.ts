@@ -2,7 +2,7 @@ import { globSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { listPrivateStrings } from '../../scripts/recordings/private-strings.ts';
+import { listPrivateStrings } from '../../lab/files/private-strings.ts';
 import { scenarios } from '../../scripts/recordings/scenarios.ts';
 
 const root = join(import.meta.dirname, '../..');

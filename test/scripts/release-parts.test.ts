@@ -3,11 +3,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { expect, test } from 'vitest';
+import { bundleOptions } from '../../scripts/build/program-options.ts';
+import { readRuntimeVersions, runtimeParts } from '../../scripts/build/runtime-parts.ts';
+import {
+  listBundledModules,
+  listBundledPackages,
+  renderExecutableNotices,
+} from '../../scripts/build/third-party-notices.ts';
 import { configExample } from '../../scripts/package/config-example.ts';
 import { buildSbom } from '../../scripts/package/sbom.ts';
-import { bundleOptions } from '../../scripts/program-options.ts';
-import { readRuntimeVersions, runtimeParts } from '../../scripts/runtime-parts.ts';
-import { listBundledModules, listBundledPackages, renderExecutableNotices } from '../../scripts/third-party-notices.ts';
 import { readConfigFile } from '../../src/cli/options/config-file.ts';
 import { parseConfig } from '../../src/cli/options/parse-config.ts';
 import { allSettings, type SettingDefinition } from '../../src/cli/options/settings.ts';

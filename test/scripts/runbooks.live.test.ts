@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { addAlertLines, regenerateRunbooks, renderRunbooksHtml } from '../../scripts/runbooks.ts';
+import { runProgram } from '../../lab/program/program.ts';
+import { addAlertLines, regenerateRunbooks, renderRunbooksHtml } from '../../scripts/generate/runbooks.ts';
 import { getCheckRunbook } from '../../src/model/checks/custom-thresholds.ts';
 import { checkIds, toThresholdId } from '../../src/model/core/check-id.ts';
 import { ruleSets } from '../../src/model/rules/rule-sets.ts';
-import { runProgram } from '../cli/program.ts';
 
 const root = new URL('../../', import.meta.url);
 const read = (path: string): string => readFileSync(new URL(path, root), 'utf8');

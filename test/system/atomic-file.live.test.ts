@@ -3,8 +3,8 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync, symlinkSync, 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { runtimeCommand } from '../../lab/runtime.ts';
 import { createAtomicFile, getProcessTag, hasProcessExited } from '../../src/system/atomic-file.ts';
-import { runtimeCommand } from '../lab/runtime.ts';
 
 let directory = '';
 let path = '';

@@ -4,9 +4,9 @@ import { syncBuiltinESMExports } from 'node:module';
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, onTestFinished, test, vi } from 'vitest';
+import { type NameAnswer, startNameServer } from '../../lab/fakes/name-server.ts';
+import { onBun } from '../../lab/runtime.ts';
 import { createDnsLookup, resolveHostName } from '../../src/system/host-addresses.ts';
-import { type NameAnswer, startNameServer } from '../lab/name-server.ts';
-import { onBun } from '../lab/runtime.ts';
 import { skipUnless } from '../skips.ts';
 
 const system = vi

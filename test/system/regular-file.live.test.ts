@@ -3,10 +3,10 @@ import { mkdtempSync, renameSync, rmSync, truncateSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { runProgram } from '../../lab/program/program.ts';
 import { readCredentialFile } from '../../src/system/credential-file.ts';
 import { readRegularFile } from '../../src/system/regular-file.ts';
 import { watchFiles } from '../../src/system/watched-files.ts';
-import { runProgram } from '../cli/program.ts';
 
 let directory = '';
 let pipe = '';

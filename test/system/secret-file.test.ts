@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, expect, test } from 'vitest';
+import { textEncoders } from '../../lab/files/file-formats.ts';
 import { readDaemonToken, readSecret } from '../../src/system/credential-file.ts';
-import { textEncoders } from '../lab/file-formats.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-secret-'));
 afterAll(() => rmSync(directory, { recursive: true }));

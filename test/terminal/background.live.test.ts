@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { findCell, isFrameShown } from './screen-queries.ts';
+import { findCell, isFrameShown } from '../../lab/terminal/screen-queries.ts';
 import { buildFastReplayArgs, openReplay, openShell, resolveRecording } from './top.ts';
 
 /** The color of the warning sign in each theme. */

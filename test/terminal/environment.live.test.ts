@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { pressAll } from './press.ts';
-import { isFrameShown, isHealthyShown, isHelpShown } from './screen-queries.ts';
-import type { Terminal } from './terminal.ts';
+import { pressAll } from '../../lab/terminal/press.ts';
+import { isFrameShown, isHealthyShown, isHelpShown } from '../../lab/terminal/screen-queries.ts';
+import type { Terminal } from '../../lab/terminal/terminal.ts';
 import { buildFastReplayArgs, openReplay, openTop, resolveRecording } from './top.ts';
 
 const esc = String.fromCharCode(27);

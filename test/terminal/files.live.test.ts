@@ -2,12 +2,12 @@ import { chmodSync, copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { pickRefusedUrl, startSilentTcp } from '../../lab/fakes/hostile-tcp.ts';
+import { copyProgram } from '../../lab/program/program.ts';
+import { lacksPattern, pressAll } from '../../lab/terminal/press.ts';
+import { isHelpShown, isReplayEndShown, readPauseLabel, readVerdict } from '../../lab/terminal/screen-queries.ts';
+import { openTerminal } from '../../lab/terminal/terminal.ts';
 import { readSamples } from '../../src/collector/recording/read-samples.ts';
-import { copyProgram } from '../cli/program.ts';
-import { pickRefusedUrl, startSilentTcp } from '../lab/hostile-tcp.ts';
-import { lacksPattern, pressAll } from './press.ts';
-import { isHelpShown, isReplayEndShown, readPauseLabel, readVerdict } from './screen-queries.ts';
-import { openTerminal } from './terminal.ts';
 import { buildFastReplayArgs, openReplay, openTop, resolveRecording } from './top.ts';
 
 const wide = { columns: 120, rows: 40 };

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isReplayEndShown, isSampleShown } from './screen-queries.ts';
+import { isReplayEndShown, isSampleShown } from '../../lab/terminal/screen-queries.ts';
 import { openTop, resolveRecording } from './top.ts';
 
 const eraseSequences = ['\u001b[J', '\u001b[0J', '\u001b[2J', '\u001b[3J'];

@@ -1,14 +1,14 @@
 import { createServer } from 'node:tls';
 import xterm from '@xterm/headless';
 import { expect, onTestFinished, test } from 'vitest';
-import { runProgram } from '../cli/program.ts';
-import { createAuthority, issueServerCert } from '../lab/certificates.ts';
-import { startFakeGrpc } from '../lab/hostile-grpc.ts';
-import { listen } from '../lab/listen.ts';
+import { createAuthority, issueServerCert } from '../../lab/cluster/certificates.ts';
+import { startFakeGrpc } from '../../lab/fakes/hostile-grpc.ts';
+import { listen } from '../../lab/fakes/listen.ts';
+import { runProgram } from '../../lab/program/program.ts';
+import { pressAll, repaint } from '../../lab/terminal/press.ts';
+import { readVerdict } from '../../lab/terminal/screen-queries.ts';
+import type { Terminal } from '../../lab/terminal/terminal.ts';
 import { hostileTexts, writeHostileRecording } from './hostile-recording.ts';
-import { pressAll, repaint } from './press.ts';
-import { readVerdict } from './screen-queries.ts';
-import type { Terminal } from './terminal.ts';
 import { openReplay, openTop } from './top.ts';
 
 const esc = '\x1b';

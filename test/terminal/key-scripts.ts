@@ -1,4 +1,4 @@
-import { type KeyPress, lacksPattern, type ScreenCondition } from './press.ts';
+import { type KeyPress, lacksPattern, type ScreenCondition } from '../../lab/terminal/press.ts';
 import {
   findCell,
   isFrameShown,
@@ -6,8 +6,8 @@ import {
   isReplayEndShown,
   readPauseLabel,
   readSelectedMember,
-} from './screen-queries.ts';
-import type { Terminal } from './terminal.ts';
+} from '../../lab/terminal/screen-queries.ts';
+import type { Terminal } from '../../lab/terminal/terminal.ts';
 import { readEndTime, resolveRecording } from './top.ts';
 
 /** The key scripts expect this recording in a 120x40 terminal. */

@@ -1,8 +1,14 @@
 import { expect, test } from 'vitest';
+import { pressAll, repaint } from '../../lab/terminal/press.ts';
+import {
+  isFrameShown,
+  isHelpShown,
+  isSampleShown,
+  readPauseLabel,
+  readSelectedMember,
+} from '../../lab/terminal/screen-queries.ts';
 import { keymap } from '../../src/ui/keys/keymap.ts';
 import { keyRecording, keyScripts, keysTestedElsewhere } from './key-scripts.ts';
-import { pressAll, repaint } from './press.ts';
-import { isFrameShown, isHelpShown, isSampleShown, readPauseLabel, readSelectedMember } from './screen-queries.ts';
 import { openReplay, openTop, resolveRecording } from './top.ts';
 
 const wide = { columns: 120, rows: 40 };

@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { sleep } from '../lab/wait.ts';
+import { sleep } from '../../lab/wait.ts';
 import { openReplay, resolveRecording } from './top.ts';
 
 /** Every letter is a key binding: o and y write files, and q quits. */

@@ -1,7 +1,7 @@
 import { expect, test, vi } from 'vitest';
-import { sleep } from '../lab/wait.ts';
-import { isSampleShown } from './screen-queries.ts';
-import type { Terminal } from './terminal.ts';
+import { isSampleShown } from '../../lab/terminal/screen-queries.ts';
+import type { Terminal } from '../../lab/terminal/terminal.ts';
+import { sleep } from '../../lab/wait.ts';
 import { buildFastReplayArgs, openReplay, openTop, resolveRecording } from './top.ts';
 
 type Size = readonly [columns: number, rows: number];

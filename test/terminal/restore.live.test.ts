@@ -1,18 +1,17 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { build } from 'esbuild';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { programOptions } from '../../scripts/program-options.ts';
-import { isHealthyShown, isSampleShown } from './screen-queries.ts';
-import type { Terminal } from './terminal.ts';
+import { bundleTestProgram } from '../../lab/program/bundle.ts';
+import { isHealthyShown, isSampleShown } from '../../lab/terminal/screen-queries.ts';
+import type { Terminal } from '../../lab/terminal/terminal.ts';
 import { openShell, resolveRecording, waitForChildPid } from './top.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-restore-'));
 const broken = join(directory, 'broken-screen.mjs');
 
 beforeAll(async () => {
-  await build({ ...programOptions, entryPoints: ['test/terminal/broken-screen.ts'], outfile: broken });
+  await bundleTestProgram({ entryPoints: ['test/terminal/broken-screen.ts'], outfile: broken });
 });
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isFrameShown } from './screen-queries.ts';
+import { isFrameShown } from '../../lab/terminal/screen-queries.ts';
 import { openTop } from './top.ts';
 
 test('--at shows a progress line, and then only the requested time', async () => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isHealthyShown, isHelpShown, isReplayEndShown } from './screen-queries.ts';
+import { isHealthyShown, isHelpShown, isReplayEndShown } from '../../lab/terminal/screen-queries.ts';
 import { openShell, resolveRecording, waitForChildPid } from './top.ts';
 
 const recording = resolveRecording('healthy-3');

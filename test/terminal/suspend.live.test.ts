@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { isFrameShown, isHelpShown, isReplayEndShown } from './screen-queries.ts';
+import { isFrameShown, isHelpShown, isReplayEndShown } from '../../lab/terminal/screen-queries.ts';
 import { openShell, resolveRecording } from './top.ts';
 
 const recording = resolveRecording('slow-disk');

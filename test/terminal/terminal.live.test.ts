@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { openTerminal } from './terminal.ts';
+import { openTerminal } from '../../lab/terminal/terminal.ts';
 
 test("the test terminal captures a program's screen and exit code", async () => {
   const terminal = openTerminal('/bin/sh', [

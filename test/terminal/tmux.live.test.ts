@@ -2,9 +2,9 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { resolveProgramCommand } from '../cli/program.ts';
-import { eventually } from '../lab/wait.ts';
-import { isFrameShown, isReplayEndShown } from './screen-queries.ts';
+import { resolveProgramCommand } from '../../lab/program/program.ts';
+import { isFrameShown, isReplayEndShown } from '../../lab/terminal/screen-queries.ts';
+import { eventually } from '../../lab/wait.ts';
 import { resolveRecording } from './top.ts';
 
 /** Starts a tmux server with its default settings, and a shell in it. */

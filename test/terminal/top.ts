@@ -1,13 +1,13 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { onTestFinished } from 'vitest';
+import { resolveProgramCommand } from '../../lab/program/program.ts';
+import { openProgram } from '../../lab/terminal/program.ts';
+import { isReplayEndShown } from '../../lab/terminal/screen-queries.ts';
+import { openTerminal, type Terminal, type TerminalOptions } from '../../lab/terminal/terminal.ts';
+import { eventually } from '../../lab/wait.ts';
 import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import { formatClock } from '../../src/util/time.ts';
-import { resolveProgramCommand } from '../cli/program.ts';
-import { eventually } from '../lab/wait.ts';
-import { openProgram } from './program.ts';
-import { isReplayEndShown } from './screen-queries.ts';
-import { openTerminal, type Terminal, type TerminalOptions } from './terminal.ts';
 
 /** Returns the path of a fixture recording. */
 export const resolveRecording = (name: string) =>

@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { makeClusterView, makeMemberView } from '../../lab/samples/views.ts';
 import { planDefragmentation } from '../../src/actions/model/defrag.ts';
 import { type ActionEvent, concludeAction, type StepOutcome } from '../../src/actions/model/outcome.ts';
 import { type ActionPlan, isPlan } from '../../src/actions/model/plan.ts';
@@ -8,7 +9,6 @@ import type { AskUser } from '../../src/model/core/consent.ts';
 import { findSuggestedAction } from '../../src/model/core/step.ts';
 import { drawActionRun } from '../../src/ui/overlays/actions.ts';
 import { initialState } from '../../src/ui/state.ts';
-import { makeClusterView, makeMemberView } from '../model/views.ts';
 import { makeScreen } from './make-screen.ts';
 import { makeOverlayProps } from './overlays/fixtures.ts';
 import { checkPaneSize, toLineTexts } from './panes/fixtures.ts';

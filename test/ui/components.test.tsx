@@ -1,5 +1,6 @@
 import { render } from 'ink-testing-library';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { makeFakeHost } from '../../lab/samples/screen-host.ts';
 import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
@@ -16,7 +17,6 @@ import { Cluster } from '../../src/ui/panes/cluster.tsx';
 import { Events } from '../../src/ui/panes/events.tsx';
 import { Footer } from '../../src/ui/panes/footer.tsx';
 import { initialState, type UiState } from '../../src/ui/state.ts';
-import { makeFakeHost } from './host.ts';
 import { colorDisplay } from './render.ts';
 
 const panes = { Header, Members, Alerts, Strips, RatePlot, Plot, Cluster, TimeAxis, Events, Footer };

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
+import { makeClusterView, makeMemberView } from '../../lab/samples/views.ts';
 import type { MetricId } from '../../src/model/metrics/registry.ts';
 import type { Monitor } from '../../src/model/monitor.ts';
 import type { UiState } from '../../src/ui/state.ts';
-import { makeClusterView, makeMemberView } from '../model/views.ts';
 import { makeFakeMonitor } from './fake-monitor.ts';
 import { renderPlainScreen } from './render.ts';
 

@@ -1,7 +1,7 @@
+import { viewTimeMs } from '../../lab/samples/views.ts';
 import type { Trend, TrendRequest } from '../../src/model/metrics/trends.ts';
 import type { Monitor } from '../../src/model/monitor.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
-import { viewTimeMs } from '../model/views.ts';
 
 /** Returns a deterministic trend that varies between 70% and 100% of the member's reading. */
 function makeWavyTrend(view: ClusterView | undefined): (request: TrendRequest) => Trend {

@@ -1,13 +1,13 @@
 import { EventEmitter } from 'node:events';
 import { render } from 'ink';
 import { expect, test } from 'vitest';
+import { makeFakeHost } from '../../lab/samples/screen-host.ts';
+import { makeClusterView } from '../../lab/samples/views.ts';
+import { hasVerdict } from '../../lab/terminal/screen-queries.ts';
 import { App } from '../../src/ui/app.tsx';
 import { createScreen } from '../../src/ui/screen.ts';
 import { initialState } from '../../src/ui/state.ts';
-import { makeClusterView } from '../model/views.ts';
-import { hasVerdict } from '../terminal/screen-queries.ts';
 import { makeFakeMonitor } from './fake-monitor.ts';
-import { makeFakeHost } from './host.ts';
 import { scenarios } from './scenarios.ts';
 
 /** Creates a fake terminal that records its calls in order. */

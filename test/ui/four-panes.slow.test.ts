@@ -1,15 +1,15 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { galleryFaults } from '../../scripts/faults/catalogue.ts';
+import { galleryFaults } from '../../lab/faults/catalogue.ts';
+import { makeFakeHost } from '../../lab/samples/screen-host.ts';
+import { listMissingPanes } from '../../lab/terminal/screen-queries.ts';
 import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import { createMonitor, type Monitor } from '../../src/model/monitor.ts';
 import { getDiagnosis } from '../../src/model/summary/diagnosis.ts';
 import { renderScreenText } from '../../src/ui/dashboard.tsx';
 import { buildFrame } from '../../src/ui/frame.ts';
 import { initialState } from '../../src/ui/state.ts';
-import { listMissingPanes } from '../terminal/screen-queries.ts';
-import { makeFakeHost } from './host.ts';
 import { colorDisplay } from './render.ts';
 
 const sizes = [

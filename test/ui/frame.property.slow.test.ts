@@ -1,11 +1,5 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { ClusterView } from '../../src/model/view/view.ts';
-import { measureWidth } from '../../src/text/width.ts';
-import type { Frame } from '../../src/ui/frame.ts';
-import { type Display, panes } from '../../src/ui/pane.ts';
-import type { UiState } from '../../src/ui/state.ts';
-import { makeCause } from '../model/make-cause.ts';
 import {
   makeBreach,
   makeClusterView,
@@ -13,7 +7,13 @@ import {
   makeMemberView,
   makeReadings,
   viewTimeMs,
-} from '../model/views.ts';
+} from '../../lab/samples/views.ts';
+import type { ClusterView } from '../../src/model/view/view.ts';
+import { measureWidth } from '../../src/text/width.ts';
+import type { Frame } from '../../src/ui/frame.ts';
+import { type Display, panes } from '../../src/ui/pane.ts';
+import type { UiState } from '../../src/ui/state.ts';
+import { makeCause } from '../model/make-cause.ts';
 import { makeFrame, renderAnsiScreen } from './render.ts';
 
 const ownStyles = new RegExp(`${'\u001b'}\\[(1|7|22|27)m`, 'g');

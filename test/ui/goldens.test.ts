@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
+import { makeFakeHost } from '../../lab/samples/screen-host.ts';
 import { renderScreenText } from '../../src/ui/dashboard.tsx';
 import { buildFrame } from '../../src/ui/frame.ts';
 import { initialState } from '../../src/ui/state.ts';
 import { makeFakeMonitor } from './fake-monitor.ts';
-import { makeFakeHost } from './host.ts';
 import { scenarios } from './scenarios.ts';
 
 const sizes = [

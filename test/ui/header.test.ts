@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
+import { makeClusterView, makeMemberView, viewTimeMs } from '../../lab/samples/views.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
 import type { FrameFacts } from '../../src/ui/header/freshness.ts';
 import { drawHeader, selectHeader } from '../../src/ui/header/header.tsx';
 import type { Line } from '../../src/ui/pane.ts';
-import { makeClusterView, makeMemberView, viewTimeMs } from '../model/views.ts';
 import { makeFrame, renderPlainScreen } from './render.ts';
 import { scenarios } from './scenarios.ts';
 

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
+import { makeFakeHost } from '../../lab/samples/screen-host.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import { renderScreenText } from '../../src/ui/dashboard.tsx';
 import { buildFrame, type Frame } from '../../src/ui/frame.ts';
 import { initialState } from '../../src/ui/state.ts';
 import { simulateReboots, toWallMs } from '../model/maintenance/rolling-reboot.ts';
-import { makeFakeHost } from './host.ts';
 import { hasTone, renderAnsiScreen } from './render.ts';
 
 function createFrameBuilder(samples: readonly ClusterSample[], lateMs = 0): (columns: number, rows: number) => Frame {

@@ -1,9 +1,9 @@
+import { makeFakeHost } from '../../lab/samples/screen-host.ts';
+import { makeClusterView, viewTimeMs } from '../../lab/samples/views.ts';
 import type { Host } from '../../src/ui/host.ts';
 import { createScreen } from '../../src/ui/screen.ts';
 import { initialState, type UiState } from '../../src/ui/state.ts';
-import { makeClusterView, viewTimeMs } from '../model/views.ts';
 import { makeFakeMonitor } from './fake-monitor.ts';
-import { makeFakeHost } from './host.ts';
 import { scenarios } from './scenarios.ts';
 
 export const slowDiskView = scenarios['slow-disk'] ?? makeClusterView([]);

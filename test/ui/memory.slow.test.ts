@@ -4,9 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { build } from 'esbuild';
 import { expect, test } from 'vitest';
-import { programOptions } from '../../scripts/program-options.ts';
+import { bundleTestProgram } from '../../lab/program/bundle.ts';
 
 const resolvePath = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 
@@ -14,7 +13,7 @@ test('a thousand full refreshes do not leak memory', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'etcdoc-refreshes-'));
   try {
     const outfile = join(directory, 'refreshes.mjs');
-    await build({ ...programOptions, outfile, entryPoints: [resolvePath('refreshes.tsx')] });
+    await bundleTestProgram({ outfile, entryPoints: [resolvePath('refreshes.tsx')] });
     const recording = resolvePath('../fixtures/recordings/slow-disk.ndjson.gz');
     // The heap grows by a megabyte until about the 1,200th refresh, and then levels off.
     const counts = ['1200', '1250', '1300', '2200', '2250', '2300'];

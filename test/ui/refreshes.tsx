@@ -1,12 +1,12 @@
 import { Writable } from 'node:stream';
 import { render } from 'ink';
+import { makeFakeHost } from '../../lab/samples/screen-host.ts';
 import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import { App } from '../../src/ui/app.tsx';
 import { createScreen } from '../../src/ui/screen.ts';
 import { initialState } from '../../src/ui/state.ts';
-import { makeFakeHost } from './host.ts';
 
 /**
  * Runs the whole screen in a separate process, feeds it samples without waiting for the poll interval, and prints the

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { makePage, makeSample } from '../../lab/samples/samples.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
 import { simulateView } from '../model/causes/views.ts';
-import { makePage, makeSample } from '../model/samples.ts';
 import { renderPlainScreen } from './render.ts';
 
 const falseClaims = /\bdown\b|unreachable|not respond|no response|HEALTHY/i;

@@ -1,6 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import { renderToString } from 'ink';
 import { createElement, type ReactElement } from 'react';
+import { makeFakeHost } from '../../lab/samples/screen-host.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
 import { Dashboard, renderScreenText } from '../../src/ui/dashboard.tsx';
 import { buildFrame, type Frame } from '../../src/ui/frame.ts';
@@ -10,7 +11,6 @@ import { initialState, type UiState } from '../../src/ui/state.ts';
 import { paintLine } from '../../src/ui/theme.ts';
 import { span } from '../../src/ui/widgets/row.ts';
 import { makeFakeMonitor } from './fake-monitor.ts';
-import { makeFakeHost } from './host.ts';
 
 export const plainDisplay: Display = { glyphs: 'ascii', colors: 'none' };
 export const colorDisplay: Display = { glyphs: 'block', colors: '256' };

@@ -1,8 +1,8 @@
+import { makeFakeHost } from '../../lab/samples/screen-host.ts';
+import { makeClusterView } from '../../lab/samples/views.ts';
 import { runScreen } from '../../src/ui/run.tsx';
 import { detectTerminal } from '../../src/ui/terminal.ts';
-import { makeClusterView } from '../model/views.ts';
 import { makeFakeMonitor } from './fake-monitor.ts';
-import { makeFakeHost } from './host.ts';
 import { scenarios } from './scenarios.ts';
 
 /** Runs the screen on a synthetic cluster in a separate process. The argument names a fault to inject. */

@@ -3,11 +3,10 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { build } from 'esbuild';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
-import { programOptions } from '../../scripts/program-options.ts';
-import { isFrameShown, isHelpShown, isSampleShown, readSelectedMember } from '../terminal/screen-queries.ts';
-import { openTerminal, type Terminal, type TerminalOptions } from '../terminal/terminal.ts';
+import { bundleTestProgram } from '../../lab/program/bundle.ts';
+import { isFrameShown, isHelpShown, isSampleShown, readSelectedMember } from '../../lab/terminal/screen-queries.ts';
+import { openTerminal, type Terminal, type TerminalOptions } from '../../lab/terminal/terminal.ts';
 
 let directory: string;
 let program: string;
@@ -16,8 +15,7 @@ let terminal: Terminal | undefined;
 beforeAll(async () => {
   directory = await mkdtemp(join(tmpdir(), 'etcdoc-screen-'));
   program = join(directory, 'screen.mjs');
-  await build({
-    ...programOptions,
+  await bundleTestProgram({
     outfile: program,
     entryPoints: [fileURLToPath(new URL('run-program.ts', import.meta.url))],
   });

@@ -1,6 +1,3 @@
-import type { Finding } from '../../src/model/view/finding.ts';
-import type { ClusterView, MemberView } from '../../src/model/view/view.ts';
-import { makeCause } from '../model/make-cause.ts';
 import {
   makeBreach,
   makeClusterView,
@@ -8,7 +5,10 @@ import {
   makeMemberView,
   makeReadings,
   viewTimeMs,
-} from '../model/views.ts';
+} from '../../lab/samples/views.ts';
+import type { Finding } from '../../src/model/view/finding.ts';
+import type { ClusterView, MemberView } from '../../src/model/view/view.ts';
+import { makeCause } from '../model/make-cause.ts';
 
 /** Builds `count` healthy members named cp-1, cp-2 and so on. The leader is cp-2, or cp-1 if it is alone. */
 function makeMembers(count: number): MemberView[] {

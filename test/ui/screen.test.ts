@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
+import { makeClusterView, makeMemberView, viewTimeMs } from '../../lab/samples/views.ts';
 import type { Moment } from '../../src/model/history/moment.ts';
 import { selectFreshness } from '../../src/ui/header/freshness.ts';
 import { parseKeyNames } from '../../src/ui/keys/terminal-input.ts';
 import { locateTime, parseJumpTime } from '../../src/ui/reduce/jump.ts';
-import { makeClusterView, makeMemberView, viewTimeMs } from '../model/views.ts';
 import { makeFakeMonitor } from './fake-monitor.ts';
 import { makeScreen, pastViews, slowDiskView } from './make-screen.ts';
 import { scenarios } from './scenarios.ts';

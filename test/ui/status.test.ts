@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
+import { makeFakeHost } from '../../lab/samples/screen-host.ts';
 import { renderScreenText } from '../../src/ui/dashboard.tsx';
 import { buildFrame } from '../../src/ui/frame.ts';
 import type { Host } from '../../src/ui/host.ts';
 import { initialState, type UiState } from '../../src/ui/state.ts';
-import { makeFakeHost } from './host.ts';
 import { plainDisplay } from './render.ts';
 import { replayUntil } from './replay/replay.ts';
 

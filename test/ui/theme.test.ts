@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { resolveColor, terminalThemes } from '../../scripts/picture/colors.ts';
+import { resolveColor, terminalThemes } from '../../lab/terminal/colors.ts';
 import type { Background, Tone } from '../../src/ui/pane.ts';
 import { paintLine } from '../../src/ui/theme.ts';
 import { span } from '../../src/ui/widgets/row.ts';

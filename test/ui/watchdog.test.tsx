@@ -1,7 +1,7 @@
 import { render } from 'ink-testing-library';
 import { afterEach, expect, test, vi } from 'vitest';
+import { viewTimeMs } from '../../lab/samples/views.ts';
 import { App } from '../../src/ui/app.tsx';
-import { viewTimeMs } from '../model/views.ts';
 import { makeScreen } from './make-screen.ts';
 
 afterEach(() => vi.useRealTimers());

@@ -55,7 +55,7 @@ function describeCheck({ id, title, alertText, inputs, metric, effect }: Check):
   return wrapParagraphs(sentences.filter(isPresent));
 }
 
-/** Handles only the elements that scripts/runbooks.ts writes. Commands are not wrapped, so that they can be pasted. */
+/** Handles only the elements that `npm run generate` writes. Commands are not wrapped, so that they can be pasted. */
 function convertToText(html: string): string {
   const blocks = Array.from(
     html.matchAll(/<(h2|p|pre|ol|ul|tbody)(?: start="(\d+)"| .*?)?>(.*?)<\/\1>/gs),

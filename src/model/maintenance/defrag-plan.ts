@@ -91,5 +91,5 @@ function listWarnings(view: ClusterView, steps: readonly DefragStep[]): readonly
 /** From etcdDatabaseHighFragmentationRatio in the etcd mixin. */
 export const fragmentationThresholds = { inUseRatio: 0.5, inUseBytes: 100 * 1024 * 1024 } as const;
 
-export const isFragmented = (inUseRatio: number, inUseBytes: number): boolean =>
+const isFragmented = (inUseRatio: number, inUseBytes: number): boolean =>
   inUseRatio < fragmentationThresholds.inUseRatio && inUseBytes > fragmentationThresholds.inUseBytes;

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
+import { makeHealthyView } from '../../../lab/samples/views.ts';
 import { planDefragmentation } from '../../../src/actions/model/defrag.ts';
 import { concludeAction, explainEarlyStop, type StepOutcome } from '../../../src/actions/model/outcome.ts';
 import { isPlan } from '../../../src/actions/model/plan.ts';
-import { makeHealthyView } from '../../model/views.ts';
 
 function explainStop(
   end: Pick<StepOutcome, 'status' | 'isFatal'>,

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
+import { makePage, startTimeMs } from '../../../lab/samples/samples.ts';
 import { planDrainReady } from '../../../src/actions/model/drain-ready.ts';
 import { isPlan } from '../../../src/actions/model/plan.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { simulateView } from '../../model/causes/views.ts';
-import { makePage, startTimeMs } from '../../model/samples.ts';
 
 const planDrainFor = (name: string, view: ClusterView) => {
   const member = view.members.find(({ label }) => label === name);

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { makeClusterView, makeMemberView, makeReadings } from '../../../lab/samples/views.ts';
 import { describeDataGrowth } from '../../../src/actions/model/space.ts';
-import { makeClusterView, makeMemberView, makeReadings } from '../../model/views.ts';
 
 const MiB = 2 ** 20;
 

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
+import { makeClusterView, makeDownMember, makeMemberView } from '../../../lab/samples/views.ts';
 import { concludeAction, type StepOutcome } from '../../../src/actions/model/outcome.ts';
 import type { ActionPlan, NamedMember, PlanStep } from '../../../src/actions/model/plan.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { makeClusterView, makeDownMember, makeMemberView } from '../../model/views.ts';
 
 const m1 = { id: '1', label: 'm1' };
 const compact: PlanStep = { kind: 'compact' };

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { makeClusterView, makeDownMember, makeMemberView, makeReadings } from '../../../lab/samples/views.ts';
 import { adviseDefragCleanup, type DefragRequest, planDefragmentation } from '../../../src/actions/model/defrag.ts';
 import { type DefragRule, parseDefragRule } from '../../../src/actions/model/defrag-rule.ts';
 import { planDisarm } from '../../../src/actions/model/disarm.ts';
@@ -8,7 +9,6 @@ import { planRescue } from '../../../src/actions/model/rescue.ts';
 import { planCompaction, planMoveLeader } from '../../../src/actions/model/single-step.ts';
 import { checkStep, describePlanStep } from '../../../src/actions/model/steps.ts';
 import type { Alarm, ClusterView, MemberView } from '../../../src/model/view/view.ts';
-import { makeClusterView, makeDownMember, makeMemberView, makeReadings } from '../../model/views.ts';
 
 const MiB = 2 ** 20;
 const makeSizeReadings = (size: number, inUse: number, quota = 2048) =>

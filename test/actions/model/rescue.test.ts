@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
+import { makeClusterView, makeDownMember, makeMemberView } from '../../../lab/samples/views.ts';
 import type { ActionPlan, PlanStep } from '../../../src/actions/model/plan.ts';
 import { planRescue } from '../../../src/actions/model/rescue.ts';
 import type { ClusterView, MemberView } from '../../../src/model/view/view.ts';
-import { makeClusterView, makeDownMember, makeMemberView } from '../../model/views.ts';
 
 const leader = makeMemberView('m1', { role: 'leader' });
 const [m2, m3, m4, m5] = ['m2', 'm3', 'm4', 'm5'].map((label) => makeMemberView(label)) as MemberView[] as [

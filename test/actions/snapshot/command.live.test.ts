@@ -4,10 +4,10 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, w
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startCluster } from '../../lab/cluster.ts';
-import { kill9 } from '../../lab/faults.ts';
-import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { waitForLeader } from '../../lab/leadership.ts';
+import { startCluster } from '../../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../../lab/cluster/lab-cluster.ts';
+import { waitForLeader } from '../../../lab/cluster/leadership.ts';
+import { kill9 } from '../../../lab/inject/signals.ts';
 import { createClusterRunner } from '../cluster-runner.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-snapshot-'));

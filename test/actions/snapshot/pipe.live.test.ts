@@ -7,10 +7,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { resolveProgramCommand } from '../../cli/program.ts';
-import { startCluster } from '../../lab/cluster.ts';
-import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { openProgram } from '../../terminal/program.ts';
+import { startCluster } from '../../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../../lab/cluster/lab-cluster.ts';
+import { resolveProgramCommand } from '../../../lab/program/program.ts';
+import { openProgram } from '../../../lab/terminal/program.ts';
 import { createClusterRunner } from '../cluster-runner.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-pipe-'));

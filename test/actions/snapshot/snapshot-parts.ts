@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { encodeMessage } from '../../lab/protobuf.ts';
+import { encodeMessage } from '../../../lab/clients/protobuf.ts';
 
 export type SnapshotStream = {
   readonly content: Buffer;

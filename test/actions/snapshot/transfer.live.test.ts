@@ -6,14 +6,14 @@ import { existsSync, mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
+import { addUser, enableAuth } from '../../../lab/cluster/auth.ts';
+import { startCluster } from '../../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../../lab/cluster/lab-cluster.ts';
+import type { LabMember } from '../../../lab/cluster/member.ts';
+import { kill9, pause, restart, resume } from '../../../lab/inject/signals.ts';
+import { resolveEtcdBinary } from '../../../lab/servers/binaries.ts';
 import { type SaveOptions, saveSnapshot } from '../../../src/actions/snapshot-transfer.ts';
 import type { Connection } from '../../../src/collector/transport/connection.ts';
-import { addUser, enableAuth } from '../../lab/auth.ts';
-import { resolveEtcdBinary } from '../../lab/binaries.ts';
-import { startCluster } from '../../lab/cluster.ts';
-import { kill9, pause, restart, resume } from '../../lab/faults.ts';
-import type { LabCluster } from '../../lab/lab-cluster.ts';
-import type { LabMember } from '../../lab/member.ts';
 import { createTestClient } from './test-client.ts';
 
 describe.each([

@@ -2,9 +2,9 @@
 
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
+import { runProgram } from '../../../lab/program/program.ts';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { checkReportShape } from '../../report/check-shape.ts';
-import { runProgram } from '../program.ts';
 
 const root = join(import.meta.dirname, '../../..');
 const demo = join(root, 'test/fixtures/recordings/slow-disk-and-power-off.ndjson.gz');

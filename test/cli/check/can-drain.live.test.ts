@@ -1,12 +1,12 @@
 // @module-tag safety
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startCluster } from '../../lab/cluster.ts';
-import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { pickFollower, waitForLeader } from '../../lab/leadership.ts';
-import { startLoad } from '../../lab/load.ts';
-import { slowDownDisk } from '../../lab/slow-disk.ts';
-import { eventually } from '../../lab/wait.ts';
+import { startLoad } from '../../../lab/clients/load.ts';
+import { startCluster } from '../../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../../lab/cluster/lab-cluster.ts';
+import { pickFollower, waitForLeader } from '../../../lab/cluster/leadership.ts';
+import { slowDownDisk } from '../../../lab/inject/slow-disk.ts';
+import { eventually } from '../../../lab/wait.ts';
 import { listOtherMembers } from '../../scenarios/lab.ts';
 import { buildConnectionFlags, runOnCluster } from '../../scenarios/program.ts';
 import { runWithShortTimings } from '../../scenarios/with-short-timings.ts';

@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { startCluster } from '../../lab/cluster.ts';
-import { kill9, pause, resume } from '../../lab/faults.ts';
-import { startHostileHttp } from '../../lab/hostile-http.ts';
-import { startSilentTcp } from '../../lab/hostile-tcp.ts';
-import type { LabCluster } from '../../lab/lab-cluster.ts';
-import type { LabMember } from '../../lab/member.ts';
+import { startCluster } from '../../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../../lab/cluster/lab-cluster.ts';
+import type { LabMember } from '../../../lab/cluster/member.ts';
+import { startHostileHttp } from '../../../lab/fakes/hostile-http.ts';
+import { startSilentTcp } from '../../../lab/fakes/hostile-tcp.ts';
+import { kill9, pause, resume } from '../../../lab/inject/signals.ts';
 import { retryUntilPassing, runJsonCheck, runTextCheck } from './run-check.ts';
 
 /** The peers in these tests never finish a response, so a check that exits has not waited for them. */

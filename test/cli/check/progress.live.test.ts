@@ -2,11 +2,11 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { startCluster } from '../../lab/cluster.ts';
-import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { openProgram } from '../../terminal/program.ts';
-import { openTerminal } from '../../terminal/terminal.ts';
-import { resolveProgramCommand } from '../program.ts';
+import { startCluster } from '../../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../../lab/cluster/lab-cluster.ts';
+import { resolveProgramCommand } from '../../../lab/program/program.ts';
+import { openProgram } from '../../../lab/terminal/program.ts';
+import { openTerminal } from '../../../lab/terminal/terminal.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-check-'));
 const emptyHomeEnv = { HOME: '/nonexistent', XDG_CONFIG_HOME: '/nonexistent' };

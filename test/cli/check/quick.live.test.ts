@@ -2,16 +2,16 @@
 
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { disableAuth, enableAuth } from '../../lab/auth.ts';
-import { createAuthority, issueClientCert, writePem } from '../../lab/certificates.ts';
-import { startCluster } from '../../lab/cluster.ts';
-import { kill9, pause, resume } from '../../lab/faults.ts';
-import { pickRefusedUrl } from '../../lab/hostile-tcp.ts';
-import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { pickFollower, waitForLeader } from '../../lab/leadership.ts';
-import { addLearner, removeMember } from '../../lab/membership.ts';
-import { fillQuota } from '../../lab/quota.ts';
-import { runProgram } from '../program.ts';
+import { fillQuota } from '../../../lab/clients/quota.ts';
+import { disableAuth, enableAuth } from '../../../lab/cluster/auth.ts';
+import { createAuthority, issueClientCert, writePem } from '../../../lab/cluster/certificates.ts';
+import { startCluster } from '../../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../../lab/cluster/lab-cluster.ts';
+import { pickFollower, waitForLeader } from '../../../lab/cluster/leadership.ts';
+import { addLearner, removeMember } from '../../../lab/cluster/membership.ts';
+import { pickRefusedUrl } from '../../../lab/fakes/hostile-tcp.ts';
+import { kill9, pause, resume } from '../../../lab/inject/signals.ts';
+import { runProgram } from '../../../lab/program/program.ts';
 import { checkUntilVerdict, retryUntilPassing, runJsonCheck, runTextCheck } from './run-check.ts';
 
 // One cluster, which gets worse from test to test.

@@ -1,12 +1,12 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
+import { type ProcessResult, runProgram } from '../../../lab/program/program.ts';
+import { eventually } from '../../../lab/wait.ts';
 import type { MetricEntry } from '../../../src/model/metrics/registry/entry.ts';
 import { metricRegistry } from '../../../src/model/metrics/registry.ts';
 import { measureWidth } from '../../../src/text/width.ts';
-import { eventually } from '../../lab/wait.ts';
 import { checkReportShape } from '../../report/check-shape.ts';
-import { type ProcessResult, runProgram } from '../program.ts';
 
 /** Runs `etcdoc check` with text output. Asserts that it fits 80 columns, has no styling and leaves stderr empty. */
 export async function runTextCheck(...args: string[]): Promise<ProcessResult> {

@@ -2,10 +2,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { startCluster } from '../../lab/cluster.ts';
-import { pickRefusedUrl } from '../../lab/hostile-tcp.ts';
-import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { type Load, startLoad } from '../../lab/load.ts';
+import { type Load, startLoad } from '../../../lab/clients/load.ts';
+import { startCluster } from '../../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../../lab/cluster/lab-cluster.ts';
+import { pickRefusedUrl } from '../../../lab/fakes/hostile-tcp.ts';
 import { checkUntilVerdict, retryUntilPassing, runJsonCheck, writeLenientConfig } from './run-check.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-check-'));

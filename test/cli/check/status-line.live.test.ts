@@ -1,10 +1,10 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { startCluster } from '../../lab/cluster.ts';
-import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { startLoad } from '../../lab/load.ts';
-import { fillQuotaUpTo } from '../../lab/quota.ts';
-import { slowDownDisk } from '../../lab/slow-disk.ts';
-import { type ProcessResult, type RunOptions, runProgram } from '../program.ts';
+import { startLoad } from '../../../lab/clients/load.ts';
+import { fillQuotaUpTo } from '../../../lab/clients/quota.ts';
+import { startCluster } from '../../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../../lab/cluster/lab-cluster.ts';
+import { slowDownDisk } from '../../../lab/inject/slow-disk.ts';
+import { type ProcessResult, type RunOptions, runProgram } from '../../../lab/program/program.ts';
 import { retryUntilPassing } from './run-check.ts';
 
 // Some users see nothing but the status line, which tmux refreshes every few seconds.

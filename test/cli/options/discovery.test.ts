@@ -2,12 +2,12 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { hosts } from '../../../lab/hosts/host-trees.ts';
+import { writeHost, writeHostFile } from '../../../lab/hosts/write-host.ts';
 import { planConnection } from '../../../src/cli/options/connection-plan.ts';
 import { discoverIfNeeded } from '../../../src/cli/options/discovery.ts';
 import { type FlagValues, readSettings } from '../../../src/cli/options/read-settings.ts';
 import { type ConnectionKey, connectionKeys } from '../../../src/cli/options/settings.ts';
-import { hosts } from '../../collector/discovery/hosts.ts';
-import { writeHost, writeHostFile } from '../../collector/discovery/write-host.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-discovered-'));
 const host = join(directory, 'kubeadm');

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { dump } from 'js-yaml';
 import { afterAll, describe, expect, test } from 'vitest';
+import { compressWith, textEncoders } from '../../../lab/files/file-formats.ts';
 import { readConfigFile } from '../../../src/cli/options/config-file.ts';
 import { planConnection } from '../../../src/cli/options/connection-plan.ts';
 import { readServeSettings } from '../../../src/cli/options/daemon-configuration.ts';
@@ -12,7 +13,6 @@ import { readSettings } from '../../../src/cli/options/read-settings.ts';
 import { allSettings, connectionKeys, type SettingDefinition } from '../../../src/cli/options/settings.ts';
 import { readThresholds } from '../../../src/cli/options/thresholds.ts';
 import { errorMessage, UsageError } from '../../../src/text/errors.ts';
-import { compressWith, textEncoders } from '../../lab/file-formats.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-typed-'));
 afterAll(() => rmSync(directory, { recursive: true }));

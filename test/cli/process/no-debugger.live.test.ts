@@ -4,8 +4,8 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { eventually } from '../../lab/wait.ts';
-import { resolveProgramFile } from '../program.ts';
+import { resolveProgramFile } from '../../../lab/program/program.ts';
+import { eventually } from '../../../lab/wait.ts';
 
 const unreachableFlags = ['--endpoints', 'http://127.0.0.1:1'];
 

@@ -2,9 +2,9 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { eventually } from '../../lab/wait.ts';
-import { openTerminal } from '../../terminal/terminal.ts';
-import { resolveProgramCommand } from '../program.ts';
+import { resolveProgramCommand } from '../../../lab/program/program.ts';
+import { openTerminal } from '../../../lab/terminal/terminal.ts';
+import { eventually } from '../../../lab/wait.ts';
 
 let directory = '';
 let recorder = 0;

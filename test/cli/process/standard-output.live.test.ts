@@ -6,10 +6,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
+import { type ProcessResult, resolveProgramCommand, runProgram } from '../../../lab/program/program.ts';
+import { makeSample } from '../../../lab/samples/samples.ts';
 import { createPrinter, type WriteFailure } from '../../../src/cli/process/standard-output.ts';
 import { openRecorder } from '../../../src/collector/recording/recorder.ts';
-import { makeSample } from '../../model/samples.ts';
-import { type ProcessResult, resolveProgramCommand, runProgram } from '../program.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-output-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

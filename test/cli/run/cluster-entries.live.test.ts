@@ -1,16 +1,16 @@
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { startCluster } from '../../../lab/cluster/cluster.ts';
+import { toLabConnection } from '../../../lab/cluster/connection.ts';
+import type { LabCluster, TlsFiles } from '../../../lab/cluster/lab-cluster.ts';
+import type { LabMember } from '../../../lab/cluster/member.ts';
+import { addLearner } from '../../../lab/cluster/membership.ts';
+import { terminate } from '../../../lab/inject/signals.ts';
+import { runProgram } from '../../../lab/program/program.ts';
+import { filterTestable } from '../../../lab/servers/binaries.ts';
 import { createPoller } from '../../../src/collector/poll/poller.ts';
 import { toDisposable } from '../../../src/system/disposable.ts';
-import { filterTestable } from '../../lab/binaries.ts';
-import { startCluster } from '../../lab/cluster.ts';
-import { toLabConnection } from '../../lab/connection.ts';
-import { terminate } from '../../lab/faults.ts';
-import type { LabCluster, TlsFiles } from '../../lab/lab-cluster.ts';
-import type { LabMember } from '../../lab/member.ts';
-import { addLearner } from '../../lab/membership.ts';
-import { runProgram } from '../program.ts';
 
 describe.each(filterTestable('3.4', '3.5', '3.6', '3.7'))('etcd %s', (version) => {
   let cluster: LabCluster;

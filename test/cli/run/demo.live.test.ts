@@ -2,7 +2,9 @@ import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
-import { listPrivateStrings } from '../../../scripts/recordings/private-strings.ts';
+import { listPrivateStrings } from '../../../lab/files/private-strings.ts';
+import { runProgram } from '../../../lab/program/program.ts';
+import { openProgram } from '../../../lab/terminal/program.ts';
 import {
   demoStartAt,
   getDemoCaption,
@@ -16,9 +18,7 @@ import { createMonitor } from '../../../src/model/monitor.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { sumBy } from '../../../src/util/math.ts';
-import { openProgram } from '../../terminal/program.ts';
 import { renderPlainScreen } from '../../ui/render.ts';
-import { runProgram } from '../program.ts';
 
 /** What the screen shows, and for how many seconds of playback. */
 type PlaybackStep = {

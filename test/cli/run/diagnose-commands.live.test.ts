@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { runProgram } from '../program.ts';
+import { runProgram } from '../../../lab/program/program.ts';
 
 const cwd = mkdtempSync(join(tmpdir(), 'etcdoc-commands-'));
 afterAll(() => rmSync(cwd, { recursive: true, force: true }));

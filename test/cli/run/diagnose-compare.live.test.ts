@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { runProgram } from '../program.ts';
+import { runProgram } from '../../../lab/program/program.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-compare-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

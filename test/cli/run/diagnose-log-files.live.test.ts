@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
+import { resolveProgramCommand, runProgram } from '../../../lab/program/program.ts';
 import { makeLogLine, makeSlowFsyncLine, makeTempDirectory } from '../../diagnostics/log-files.ts';
-import { resolveProgramCommand, runProgram } from '../program.ts';
 
 const unreachableFlags = ['--endpoints', 'http://127.0.0.1:1', '--window', '0.5'];
 const fixtures = fileURLToPath(new URL('../../fixtures/files', import.meta.url));

@@ -7,8 +7,8 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { gzipSync } from 'node:zlib';
 import { afterAll, expect, test } from 'vitest';
-import { eventually } from '../../lab/wait.ts';
-import { resolveProgramCommand, runProgram } from '../program.ts';
+import { resolveProgramCommand, runProgram } from '../../../lab/program/program.ts';
+import { eventually } from '../../../lab/wait.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-diagnose-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

@@ -1,13 +1,13 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { enableAuth } from '../../lab/auth.ts';
-import { startCluster } from '../../lab/cluster.ts';
-import { pause, resume } from '../../lab/faults.ts';
-import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { moveLeader, pickFollower, waitForLeader } from '../../lab/leadership.ts';
-import { addLearner, removeMember } from '../../lab/membership.ts';
-import { installPrograms } from '../../scenarios/install-programs.ts';
-import { runShellLine } from '../../scenarios/run-shell-line.ts';
-import { openTerminal } from '../../terminal/terminal.ts';
+import { enableAuth } from '../../../lab/cluster/auth.ts';
+import { startCluster } from '../../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../../lab/cluster/lab-cluster.ts';
+import { moveLeader, pickFollower, waitForLeader } from '../../../lab/cluster/leadership.ts';
+import { addLearner, removeMember } from '../../../lab/cluster/membership.ts';
+import { installPrograms } from '../../../lab/hosts/install-programs.ts';
+import { runShellLine } from '../../../lab/hosts/run-shell-line.ts';
+import { pause, resume } from '../../../lab/inject/signals.ts';
+import { openTerminal } from '../../../lab/terminal/terminal.ts';
 
 let cluster: LabCluster;
 let env: Readonly<Record<string, string>>;

@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, test } from 'vitest';
+import { createArchive } from '../../../lab/files/file-formats.ts';
+import { runProgram } from '../../../lab/program/program.ts';
 import { encodeBolt } from '../../collector/etcd-files/write-bolt.ts';
 import { defaultBuckets, makeKeyBucket } from '../../inspect/buckets.ts';
 import { makeDataDirectory } from '../../inspect/data-directory.ts';
 import { inspect } from '../../inspect/inspect-paths.ts';
-import { createArchive } from '../../lab/file-formats.ts';
-import { runProgram } from '../program.ts';
 
 const fixtures = join(import.meta.dirname, '../../fixtures');
 const read = (name: string) => readFileSync(join(fixtures, name));

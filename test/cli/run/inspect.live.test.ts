@@ -5,13 +5,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, test } from 'vitest';
+import { compressWith } from '../../../lab/files/file-formats.ts';
+import { runProgram } from '../../../lab/program/program.ts';
 import { measureWidth } from '../../../src/text/width.ts';
 import { encodeBolt } from '../../collector/etcd-files/write-bolt.ts';
 import { defaultBuckets, makeKeyBucket } from '../../inspect/buckets.ts';
 import { makeDataDirectory, makePutEntries } from '../../inspect/data-directory.ts';
-import { compressWith } from '../../lab/file-formats.ts';
 import { runAsNobody } from '../as-nobody.ts';
-import { runProgram } from '../program.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'etcdoc-inspect-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

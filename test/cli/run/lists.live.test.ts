@@ -2,11 +2,11 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { encodeBytesField } from '../../collector/etcd-files/protobuf-fields.ts';
+import { encodeProtobufObject } from '../../../lab/clients/kubernetes-object.ts';
+import { encodeMessage, type Field } from '../../../lab/clients/protobuf.ts';
+import { encodeBytesField } from '../../../lab/files/protobuf-fields.ts';
+import { runProgram } from '../../../lab/program/program.ts';
 import { makeDataDirectory, makePutEntries } from '../../inspect/data-directory.ts';
-import { encodeProtobufObject } from '../../lab/kubernetes-object.ts';
-import { encodeMessage, type Field } from '../../lab/protobuf.ts';
-import { runProgram } from '../program.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'etcdoc-lists-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { runProgram } from '../program.ts';
+import { runProgram } from '../../../lab/program/program.ts';
 
 test('reports the operations performed during an hour on a real Kubernetes cluster', async () => {
   const recording = 'test/fixtures/kubernetes/maintenance-hour.ndjson.gz';

@@ -2,15 +2,15 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync 
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { afterAll, describe, expect, onTestFinished, test } from 'vitest';
+import { runProgram } from '../../../lab/program/program.ts';
+import { sampleCluster } from '../../../lab/samples/samples.ts';
+import { eventually } from '../../../lab/wait.ts';
 import { writeHistoryReport } from '../../../src/cli/run/top/history-report.ts';
 import { openReportFile } from '../../../src/cli/run/top/report-file.ts';
 import { createSavedFiles } from '../../../src/cli/run/top/saved-files.ts';
 import { openRecorder } from '../../../src/collector/recording/recorder.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
-import { eventually } from '../../lab/wait.ts';
 import { simulateReboots } from '../../model/maintenance/rolling-reboot.ts';
-import { sampleCluster } from '../../model/samples.ts';
-import { runProgram } from '../program.ts';
 
 const cwd = mkdtempSync(join(tmpdir(), 'etcdoc-report-'));
 afterAll(() => rmSync(cwd, { recursive: true }));

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { makeClusterView, makeMemberView, makeReadings, viewTimeMs } from '../../../lab/samples/views.ts';
 import { createStatusLineTest } from '../../../src/cli/run/top/top.ts';
 import type { Reading } from '../../../src/model/core/reading.ts';
-import { makeClusterView, makeMemberView, makeReadings, viewTimeMs } from '../../model/views.ts';
 
 const quiet: Reading = { level: 'unknown', unknown: { reason: 'no-observations' } };
 const slowOnce: Reading = { value: 0.6, level: 'unknown' };

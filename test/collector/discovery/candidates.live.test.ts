@@ -3,11 +3,11 @@ import { lstatSync, mkdtempSync, readdirSync, rmSync, unlinkSync } from 'node:fs
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
+import { startFakeGrpc } from '../../../lab/fakes/hostile-grpc.ts';
+import { type HostFixture, hosts } from '../../../lab/hosts/host-trees.ts';
+import { writeHost, writeHostFile, writeProcess } from '../../../lab/hosts/write-host.ts';
+import { runProgram } from '../../../lab/program/program.ts';
 import { discover, explainFailedDiscovery } from '../../../src/collector/discovery/discover.ts';
-import { runProgram } from '../../cli/program.ts';
-import { startFakeGrpc } from '../../lab/hostile-grpc.ts';
-import { type HostFixture, hosts } from './hosts.ts';
-import { writeHost, writeHostFile, writeProcess } from './write-host.ts';
 
 let root = '';
 beforeEach(() => {

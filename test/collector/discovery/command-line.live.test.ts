@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { runProgram } from '../../cli/program.ts';
-import { startCluster } from '../../lab/cluster.ts';
+import { startCluster } from '../../../lab/cluster/cluster.ts';
+import { runProgram } from '../../../lab/program/program.ts';
 
 test('discovers a running etcd from its command line alone', async () => {
   const cluster = await startCluster({ members: 1, tls: 'mtls', metricsUrls: true, names: ['alone'] });

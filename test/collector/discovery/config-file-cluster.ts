@@ -2,12 +2,12 @@ import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { dump } from 'js-yaml';
-import { resolveEtcdBinary } from '../../lab/binaries.ts';
-import { createAuthority, issueClientCert, issueServerCert } from '../../lab/certificates.ts';
-import { killChild, removeAtExit, removeDirectory, startChild } from '../../lab/children.ts';
-import { findFreePort } from '../../lab/ports.ts';
-import { eventually } from '../../lab/wait.ts';
-import { writeHostFile } from './write-host.ts';
+import { killChild, removeAtExit, removeDirectory, startChild } from '../../../lab/children.ts';
+import { createAuthority, issueClientCert, issueServerCert } from '../../../lab/cluster/certificates.ts';
+import { findFreePort } from '../../../lab/cluster/ports.ts';
+import { writeHostFile } from '../../../lab/hosts/write-host.ts';
+import { resolveEtcdBinary } from '../../../lab/servers/binaries.ts';
+import { eventually } from '../../../lab/wait.ts';
 
 export type ConfigFileCluster = {
   /** The root directory of the first member's simulated host. */

@@ -4,14 +4,14 @@ import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
+import { startFakeGrpc } from '../../../lab/fakes/hostile-grpc.ts';
+import { writeHostFile, writeProcess } from '../../../lab/hosts/write-host.ts';
+import { runProgram } from '../../../lab/program/program.ts';
 import { discover, explainFailedDiscovery } from '../../../src/collector/discovery/discover.ts';
 import { readEtcdConfigFile } from '../../../src/collector/discovery/evaluate-settings.ts';
 import { openHost } from '../../../src/collector/discovery/host-files.ts';
 import { findLocalEtcd } from '../../../src/collector/discovery/local-etcd.ts';
-import { runProgram } from '../../cli/program.ts';
-import { startFakeGrpc } from '../../lab/hostile-grpc.ts';
 import { buildConfigForms } from './config-forms.ts';
-import { writeHostFile, writeProcess } from './write-host.ts';
 
 const config = '/etc/etcd/etcd.conf.yml';
 const url = 'http://127.0.0.1:12379';

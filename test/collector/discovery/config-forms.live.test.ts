@@ -4,10 +4,10 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished, test } from 'vitest';
-import { filterTestable, resolveEtcdBinary } from '../../lab/binaries.ts';
-import { killChild, removeDirectory, startChild } from '../../lab/children.ts';
-import { findFreePort } from '../../lab/ports.ts';
-import { eventually } from '../../lab/wait.ts';
+import { killChild, removeDirectory, startChild } from '../../../lab/children.ts';
+import { findFreePort } from '../../../lab/cluster/ports.ts';
+import { filterTestable, resolveEtcdBinary } from '../../../lab/servers/binaries.ts';
+import { eventually } from '../../../lab/wait.ts';
 import { buildConfigForms } from './config-forms.ts';
 
 test.each(filterTestable('3.4', '3.5', '3.6', '3.7'))(

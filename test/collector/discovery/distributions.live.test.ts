@@ -3,14 +3,14 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { dump } from 'js-yaml';
 import { afterEach, describe, expect, test } from 'vitest';
-import { runProgram } from '../../cli/program.ts';
-import { createAuthority, issueServerCert, makeExpiringOptions } from '../../lab/certificates.ts';
-import { killChild } from '../../lab/children.ts';
-import { startCluster } from '../../lab/cluster.ts';
-import type { LabCluster } from '../../lab/lab-cluster.ts';
+import { killChild } from '../../../lab/children.ts';
+import { createAuthority, issueServerCert, makeExpiringOptions } from '../../../lab/cluster/certificates.ts';
+import { startCluster } from '../../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../../lab/cluster/lab-cluster.ts';
+import { writeHostFile } from '../../../lab/hosts/write-host.ts';
+import { runProgram } from '../../../lab/program/program.ts';
 import { lenientThresholds } from '../../scenarios/lenient-thresholds.ts';
 import { startFromConfigFiles } from './config-file-cluster.ts';
-import { writeHostFile } from './write-host.ts';
 
 const open: { readonly stop: () => Promise<void> | void }[] = [];
 afterEach(async () => {

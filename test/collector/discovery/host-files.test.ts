@@ -3,11 +3,11 @@ import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { writeHostFile } from '../../../lab/hosts/write-host.ts';
 import { parseShellVariables, readFlags, splitCommandLine } from '../../../src/collector/discovery/command-line.ts';
 import { parsePodContainers } from '../../../src/collector/discovery/containers.ts';
 import { globHostFiles, openHost } from '../../../src/collector/discovery/host-files.ts';
 import { parseClientEndpoints, pickReachableUrls } from '../../../src/collector/discovery/urls.ts';
-import { writeHostFile } from './write-host.ts';
 
 let root = '';
 beforeEach(() => {

@@ -3,11 +3,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, test } from 'vitest';
+import { type HostFixture, hosts } from '../../../lab/hosts/host-trees.ts';
+import { writeHost } from '../../../lab/hosts/write-host.ts';
+import { runProgram } from '../../../lab/program/program.ts';
 import { distributionProbes } from '../../../src/collector/discovery/discover.ts';
 import { runAsNobody } from '../../cli/as-nobody.ts';
-import { runProgram } from '../../cli/program.ts';
-import { type HostFixture, hosts } from './hosts.ts';
-import { writeHost } from './write-host.ts';
 
 const base = mkdtempSync(join(tmpdir(), 'etcdoc-hosts-'));
 afterAll(() => rmSync(base, { recursive: true, force: true }));

@@ -2,8 +2,8 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { runProgram } from '../../../lab/program/program.ts';
 import { runAsNobody } from '../../cli/as-nobody.ts';
-import { runProgram } from '../../cli/program.ts';
 import { setUpTwoEtcds } from './two-etcds.ts';
 
 const etcds = setUpTwoEtcds();

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { runProgram } from '../../cli/program.ts';
-import { startTcpProxy } from '../../lab/forward.ts';
-import { startLoad } from '../../lab/load.ts';
+import { startLoad } from '../../../lab/clients/load.ts';
+import { startTcpProxy } from '../../../lab/inject/forward.ts';
+import { runProgram } from '../../../lab/program/program.ts';
 import { openTop } from '../../terminal/cluster/top.ts';
 import { setUpTwoEtcds } from './two-etcds.ts';
 

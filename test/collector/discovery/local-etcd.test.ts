@@ -2,10 +2,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { type HostProcess, hosts } from '../../../lab/hosts/host-trees.ts';
+import { writeHost, writeHostFile, writeProcess } from '../../../lab/hosts/write-host.ts';
 import { findLocalEtcd, type LocalEtcdQuery } from '../../../src/collector/discovery/local-etcd.ts';
 import { listLocalAddresses } from '../../../src/system/host-addresses.ts';
-import { type HostProcess, hosts } from './hosts.ts';
-import { writeHost, writeHostFile, writeProcess } from './write-host.ts';
 
 let root = '';
 beforeEach(() => {

@@ -3,9 +3,9 @@ import { chmodSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { copyProgram } from '../../cli/program.ts';
-import { type HostFixture, hosts } from './hosts.ts';
-import { writeHost } from './write-host.ts';
+import { type HostFixture, hosts } from '../../../lab/hosts/host-trees.ts';
+import { writeHost } from '../../../lab/hosts/write-host.ts';
+import { copyProgram } from '../../../lab/program/program.ts';
 
 const base = mkdtempSync(join(tmpdir(), 'etcdoc-denied-'));
 let program: readonly string[];

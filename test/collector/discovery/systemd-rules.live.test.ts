@@ -3,14 +3,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { removeAtExit } from '../../../lab/children.ts';
+import { writeHostFile } from '../../../lab/hosts/write-host.ts';
 import { openHost } from '../../../src/collector/discovery/host-files.ts';
 import { readUnit } from '../../../src/collector/discovery/systemd/read-unit.ts';
-import { removeAtExit } from '../../lab/children.ts';
-import { isolationSkipReason } from '../../packaging/isolation.ts';
-import { bootHost } from '../../packaging/systemd-host.ts';
+import { isolationSkipReason } from '../../packaging/tools/isolation.ts';
+import { bootHost } from '../../packaging/tools/systemd-host.ts';
 import { skipFor } from '../../skips.ts';
 import { arbitraryUnitFiles } from './systemd/unit-arbitraries.ts';
-import { writeHostFile } from './write-host.ts';
 
 /** Prints its arguments, then the variables A and B. Each is terminated by a byte that occurs in no unit. */
 const program = '/run/show-words';

@@ -3,10 +3,10 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { createAuthority, issueClientCert } from '../../../lab/cluster/certificates.ts';
+import { textEncoders } from '../../../lab/files/file-formats.ts';
+import { writeHostFile, writeProcess } from '../../../lab/hosts/write-host.ts';
 import { discover, explainFailedDiscovery } from '../../../src/collector/discovery/discover.ts';
-import { createAuthority, issueClientCert } from '../../lab/certificates.ts';
-import { textEncoders } from '../../lab/file-formats.ts';
-import { writeHostFile, writeProcess } from './write-host.ts';
 
 let root = '';
 beforeEach(() => {

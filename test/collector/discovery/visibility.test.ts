@@ -2,6 +2,7 @@ import { mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { writeHostFile, writeProcess } from '../../../lab/hosts/write-host.ts';
 import { openHost } from '../../../src/collector/discovery/host-files.ts';
 import {
   canSeeJournal,
@@ -10,7 +11,6 @@ import {
   detectVisibility,
   explainInvisible,
 } from '../../../src/collector/discovery/visibility.ts';
-import { writeHostFile, writeProcess } from './write-host.ts';
 
 let root = '';
 beforeEach(() => {

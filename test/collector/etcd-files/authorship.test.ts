@@ -1,7 +1,11 @@
 import { expect, test } from 'vitest';
+import {
+  encodeEncryptedObject,
+  encodeJsonObject,
+  encodeProtobufObject,
+} from '../../../lab/clients/kubernetes-object.ts';
 import { createAuthorFinder, findAuthor } from '../../../src/collector/etcd-files/authorship.ts';
 import { parseKeyScope } from '../../../src/collector/etcd-files/keys.ts';
-import { encodeEncryptedObject, encodeJsonObject, encodeProtobufObject } from '../../lab/kubernetes-object.ts';
 
 const buildObject = (kind: string) => ({ kind, name: 'a', managers: [{ name: 'helm', seconds: 1 }] });
 const object = encodeProtobufObject(buildObject('Any'));

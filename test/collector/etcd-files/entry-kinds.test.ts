@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { encodeBytesField, encodeNumberField } from '../../../lab/files/protobuf-fields.ts';
+import { encodePut } from '../../../lab/files/write-wal.ts';
 import { classifyEntry } from '../../../src/collector/etcd-files/raft-requests.ts';
-import { encodeBytesField, encodeNumberField } from './protobuf-fields.ts';
-import { encodePut } from './write-wal.ts';
 
 /** Encodes a v2 API request, including the fields that etcd writes even when they are empty. */
 const encodeV2Request = (path: string) =>

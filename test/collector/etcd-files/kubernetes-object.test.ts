@@ -1,6 +1,10 @@
 import { describe, expect, test } from 'vitest';
+import {
+  encodeEncryptedObject,
+  encodeJsonObject,
+  encodeProtobufObject,
+} from '../../../lab/clients/kubernetes-object.ts';
 import { readAuthorship } from '../../../src/collector/etcd-files/authorship.ts';
-import { encodeEncryptedObject, encodeJsonObject, encodeProtobufObject } from '../../lab/kubernetes-object.ts';
 
 const pod = {
   kind: 'Pod',

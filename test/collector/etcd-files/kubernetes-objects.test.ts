@@ -1,14 +1,14 @@
 import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { encodeNode, encodeNodeLease, encodePod } from '../../../lab/clients/kubernetes-nodes.ts';
+import { encodeEncryptedObject, encodeProtobufObject } from '../../../lab/clients/kubernetes-object.ts';
 import {
   parseLeaseRenewal,
   parseNodeAddresses,
   parseNodeState,
   parsePodState,
 } from '../../../src/collector/etcd-files/kubernetes-objects.ts';
-import { encodeNode, encodeNodeLease, encodePod } from '../../lab/kubernetes-nodes.ts';
-import { encodeEncryptedObject, encodeProtobufObject } from '../../lab/kubernetes-object.ts';
 
 const readFixture = (name: string) =>
   readFileSync(new URL(`../../fixtures/kubernetes/objects/${name}.pb`, import.meta.url));

@@ -1,14 +1,14 @@
 import { execFile, spawnSync } from 'node:child_process';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
+import { startLoad } from '../../../lab/clients/load.ts';
+import { toLabConnection } from '../../../lab/cluster/connection.ts';
+import { pickFollower } from '../../../lab/cluster/leadership.ts';
+import { createCpuLimit } from '../../../lab/inject/cpu-limit.ts';
+import { resolveProgramCommand } from '../../../lab/program/program.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import type { CheckV1 } from '../../../src/report/schema/check-v1.ts';
-import { resolveProgramCommand } from '../../cli/program.ts';
-import { toLabConnection } from '../../lab/connection.ts';
-import { createCpuLimit } from '../../lab/cpu-limit.ts';
-import { pickFollower } from '../../lab/leadership.ts';
-import { startLoad } from '../../lab/load.ts';
 import { skipUnless } from '../../skips.ts';
 import { setUpPolling } from '../polling.ts';
 

@@ -2,6 +2,9 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { createWalWriter } from '../../../lab/files/wal-writer.ts';
+import { makeSample } from '../../../lab/samples/samples.ts';
+import { eventually } from '../../../lab/wait.ts';
 import { requireDirectory } from '../../../src/cli/options/readable-files.ts';
 import { openHost } from '../../../src/collector/discovery/host-files.ts';
 import { createLocalHosts } from '../../../src/collector/host/local-hosts.ts';
@@ -9,9 +12,6 @@ import { createWalSampler } from '../../../src/collector/wal/wal-sampler.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import { threadCalls } from '../../../src/system/guarded-fs/file-calls.ts';
 import { listHangs } from '../../../src/system/guarded-fs/guarded-fs.ts';
-import { eventually } from '../../lab/wait.ts';
-import { createWalWriter } from '../../lab/wal-writer.ts';
-import { makeSample } from '../../model/samples.ts';
 
 test('a hung data directory is reported, its numbers become unknown, and everything recovers', async () => {
   const dataDir = mkdtempSync(join(tmpdir(), 'etcdoc-hung-'));

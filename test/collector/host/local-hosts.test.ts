@@ -5,13 +5,13 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
+import { makeSample } from '../../../lab/samples/samples.ts';
 import { openHost } from '../../../src/collector/discovery/host-files.ts';
 import { readListeningSockets } from '../../../src/collector/discovery/tcp-table.ts';
 import { readHostStats } from '../../../src/collector/host/host-stats.ts';
 import { createLocalHosts } from '../../../src/collector/host/local-hosts.ts';
 import { findProcessFiles, readProcessStat, readStallStats } from '../../../src/collector/host/process-stats.ts';
 import { hostSchema } from '../../../src/collector/recording/section-schemas.ts';
-import { makeSample } from '../../model/samples.ts';
 
 const buildProcStat = (pid: number, name: string, ticks: number) =>
   `${pid} (${name}) S 1 1 1 0 -1 4194560 900 0 17 0 5 6 0 0 20 0 9 0 ${ticks} 1000 100\n`;

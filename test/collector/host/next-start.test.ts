@@ -2,11 +2,11 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { writeHostFile, writeProcess } from '../../../lab/hosts/write-host.ts';
 import { locateClusterSettings } from '../../../src/collector/discovery/cluster-settings.ts';
 import { openHost } from '../../../src/collector/discovery/host-files.ts';
 import { readNextStart } from '../../../src/collector/discovery/next-start.ts';
 import { inspectNextStart } from '../../../src/collector/host/forced-start.ts';
-import { writeHostFile, writeProcess } from '../discovery/write-host.ts';
 
 type Files = Readonly<Record<string, string>>;
 type RunningProcess = { readonly args?: readonly string[]; readonly environment?: readonly string[] };

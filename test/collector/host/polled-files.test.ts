@@ -2,8 +2,8 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
+import { eventually } from '../../../lab/wait.ts';
 import { readPolledFile } from '../../../src/collector/host/kernel-files.ts';
-import { eventually } from '../../lab/wait.ts';
 
 test('a file that stays open gives current and complete text', async () => {
   const first = readPolledFile('/proc/uptime');

@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
+import { makeMember } from '../../../lab/samples/samples.ts';
 import { parseSocketStatistics, readSocketStatistics } from '../../../src/collector/host/retransmissions.ts';
-import { makeMember } from '../../model/samples.ts';
 
 test('the real ss reports both ends of a connection to a peer port', async () => {
   const server = createServer((socket) => socket.pipe(socket)).listen(0, '127.0.0.1');

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { makeHostSample, sampleCluster } from '../../../lab/samples/samples.ts';
 import { createRetransmissionCounter, parseSocketStatistics } from '../../../src/collector/host/retransmissions.ts';
-import { makeHostSample, sampleCluster } from '../../model/samples.ts';
 
 type Counters = { sent: number; retransmitted: number; ackedBytes: number };
 

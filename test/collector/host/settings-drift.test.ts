@@ -1,11 +1,11 @@
 import { mkdirSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { writeHostFile, writeProcess } from '../../../lab/hosts/write-host.ts';
+import { makeMember, makePage } from '../../../lab/samples/samples.ts';
 import { canShowSetting } from '../../../src/collector/discovery/unusual-start.ts';
 import { createSettingsInspector } from '../../../src/collector/host/inspect-settings.ts';
 import { makeTempDirectory } from '../../diagnostics/log-files.ts';
-import { makeMember, makePage } from '../../model/samples.ts';
-import { writeHostFile, writeProcess } from '../discovery/write-host.ts';
 
 type Files = Readonly<Record<string, string>>;
 

@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { createAuthority } from '../../../lab/cluster/certificates.ts';
 import { openHost } from '../../../src/collector/discovery/host-files.ts';
 import { watchCaFile, watchStartFiles } from '../../../src/collector/host/start-files.ts';
-import { createAuthority } from '../../lab/certificates.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'start-files-'));
 afterAll(() => rmSync(directory, { recursive: true }));

@@ -1,16 +1,16 @@
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { startCluster } from '../../../lab/cluster/cluster.ts';
+import { toLabConnection } from '../../../lab/cluster/connection.ts';
+import type { LabCluster } from '../../../lab/cluster/lab-cluster.ts';
+import type { LabMember } from '../../../lab/cluster/member.ts';
+import { type LabApiServer, startApiServer } from '../../../lab/fakes/api-server.ts';
+import { kill9, pause, restart, resume } from '../../../lab/inject/signals.ts';
+import { eventually } from '../../../lab/wait.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { assessCluster } from '../../../src/model/summary/verdict.ts';
 import { isUnavailable } from '../../../src/model/view/members/member-state.ts';
-import { type LabApiServer, startApiServer } from '../../lab/api-server.ts';
-import { startCluster } from '../../lab/cluster.ts';
-import { toLabConnection } from '../../lab/connection.ts';
-import { kill9, pause, restart, resume } from '../../lab/faults.ts';
-import type { LabCluster } from '../../lab/lab-cluster.ts';
-import type { LabMember } from '../../lab/member.ts';
-import { eventually } from '../../lab/wait.ts';
 import { findMemberSample, hasFullMembers, type Polling, startPolling } from '../polling.ts';
 
 // As on RKE2, the client port serves only gRPC, and member names end in eight hex digits.

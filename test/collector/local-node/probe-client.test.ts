@@ -1,8 +1,8 @@
 import { expect, onTestFinished, test } from 'vitest';
+import { encodeMessage } from '../../../lab/clients/protobuf.ts';
+import { startFakeGrpc } from '../../../lab/fakes/hostile-grpc.ts';
+import { makeMember } from '../../../lab/samples/samples.ts';
 import { probeApiServerClient } from '../../../src/collector/local-node/probe-client.ts';
-import { startFakeGrpc } from '../../lab/hostile-grpc.ts';
-import { encodeMessage } from '../../lab/protobuf.ts';
-import { makeMember } from '../../model/samples.ts';
 
 test("the probe of the API server's certificate does not log in as the user", async () => {
   const server = await startFakeGrpc({

@@ -1,5 +1,7 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { expect, test, vi } from 'vitest';
+import { createAuthority, issueClientCert, issueServerCert, type Pem } from '../../../lab/cluster/certificates.ts';
+import { makeMember } from '../../../lab/samples/samples.ts';
 import { type HostFiles, openHost } from '../../../src/collector/discovery/host-files.ts';
 import { readNextStart } from '../../../src/collector/discovery/next-start.ts';
 import { findLaunchChanges } from '../../../src/collector/local-node/changed-files.ts';
@@ -7,8 +9,6 @@ import type { StartContext } from '../../../src/collector/local-node/start-conte
 import { findStartFaults } from '../../../src/collector/local-node/start-faults.ts';
 import type { DistributionId } from '../../../src/model/commands/distributions.ts';
 import { makeTempDirectory } from '../../diagnostics/log-files.ts';
-import { createAuthority, issueClientCert, issueServerCert, type Pem } from '../../lab/certificates.ts';
-import { makeMember } from '../../model/samples.ts';
 
 const authority = await createAuthority();
 const names = { names: ['10.0.0.1'] };

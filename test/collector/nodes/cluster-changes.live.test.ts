@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
+import { createFakeKubernetes, encodeNode } from '../../../lab/clients/kubernetes-nodes.ts';
+import { encodeEncryptedObject } from '../../../lab/clients/kubernetes-object.ts';
+import { addUser } from '../../../lab/cluster/auth.ts';
+import { toLabConnection } from '../../../lab/cluster/connection.ts';
+import type { LabCluster } from '../../../lab/cluster/lab-cluster.ts';
+import { pickFollower, waitForLeader } from '../../../lab/cluster/leadership.ts';
+import { openReadValues } from '../../../lab/cluster/read-values.ts';
+import { readClientTraffic } from '../../../lab/cluster/scrape.ts';
+import { pause, resume } from '../../../lab/inject/signals.ts';
 import { readNodes, type StoredNodes } from '../../../src/collector/nodes/read-nodes.ts';
-import { addUser } from '../../lab/auth.ts';
-import { toLabConnection } from '../../lab/connection.ts';
-import { pause, resume } from '../../lab/faults.ts';
-import { createFakeKubernetes, encodeNode } from '../../lab/kubernetes-nodes.ts';
-import { encodeEncryptedObject } from '../../lab/kubernetes-object.ts';
-import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { pickFollower, waitForLeader } from '../../lab/leadership.ts';
-import { openReadValues } from '../../lab/read-values.ts';
-import { readClientTraffic } from '../../lab/scrape.ts';
 import { setUpPolling } from '../polling.ts';
 import { createSampler, findSampledNode, waitUntilApplied } from './cluster-nodes.ts';
 

@@ -1,11 +1,11 @@
 // @module-tag safety
 
 import { expect, test } from 'vitest';
+import { createFakeKubernetes, encodePod } from '../../../lab/clients/kubernetes-nodes.ts';
+import { toLabConnection } from '../../../lab/cluster/connection.ts';
+import { pickFollower, waitForLeader } from '../../../lab/cluster/leadership.ts';
+import { kill9 } from '../../../lab/inject/signals.ts';
 import { watchCluster } from '../../../src/actions/watch-cluster.ts';
-import { toLabConnection } from '../../lab/connection.ts';
-import { kill9 } from '../../lab/faults.ts';
-import { createFakeKubernetes, encodePod } from '../../lab/kubernetes-nodes.ts';
-import { pickFollower, waitForLeader } from '../../lab/leadership.ts';
 import { setUpPolling } from '../polling.ts';
 import { createSampler, findSampledNode, waitUntilApplied } from './cluster-nodes.ts';
 

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
+import { encodeHeldLease, encodeNode, type HeldLease } from '../../../lab/clients/kubernetes-nodes.ts';
+import { sampleCluster, startTimeMs, toMemberId } from '../../../lab/samples/samples.ts';
 import { createControlPlane } from '../../../src/collector/nodes/control-plane.ts';
 import type { ReadValues } from '../../../src/collector/nodes/node-keys.ts';
 import { formatControlPlane, toControlPlaneJson } from '../../../src/report/control-plane-report.ts';
-import { encodeHeldLease, encodeNode, type HeldLease } from '../../lab/kubernetes-nodes.ts';
 import { evaluateSamples } from '../../model/checks/check-findings.ts';
-import { sampleCluster, startTimeMs, toMemberId } from '../../model/samples.ts';
 
 /**
  * Fakes the keys of a cluster of members a, b and c. Those in `onNodes` have a node.

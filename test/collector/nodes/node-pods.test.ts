@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { encodePod } from '../../../lab/clients/kubernetes-nodes.ts';
+import { makeMember } from '../../../lab/samples/samples.ts';
 import type { ReadValues } from '../../../src/collector/nodes/node-keys.ts';
 import { createNodePods, type PodUpdate } from '../../../src/collector/nodes/node-pods.ts';
 import { findEtcdTrouble, podScanBudget } from '../../../src/collector/nodes/pod-scan.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
-import { encodePod } from '../../lab/kubernetes-nodes.ts';
-import { makeMember } from '../../model/samples.ts';
 
 const cordonedAt = Date.UTC(2100, 0);
 const nodes = new Set(['cp-1', 'cp-2']);

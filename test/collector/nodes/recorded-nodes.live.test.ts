@@ -2,8 +2,8 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, test } from 'vitest';
-import { runProgram } from '../../cli/program.ts';
-import { createFakeKubernetes } from '../../lab/kubernetes-nodes.ts';
+import { createFakeKubernetes } from '../../../lab/clients/kubernetes-nodes.ts';
+import { runProgram } from '../../../lab/program/program.ts';
 import { setUpProgramOnCluster } from '../../scenarios/program-on-cluster.ts';
 
 const started = setUpProgramOnCluster();

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest';
+import { makeHostSample, makeMember } from '../../../lab/samples/samples.ts';
 import { openMemberPage } from '../../../src/collector/peer-daemons/member-page.ts';
 import { createPeerHosts } from '../../../src/collector/peer-daemons/peer-daemons.ts';
 import type { MemberSample } from '../../../src/model/sample/sample.ts';
-import { makeHostSample, makeMember } from '../../model/samples.ts';
 import { makeDaemonSample, memberId } from './member-pages.ts';
 
 beforeEach(() => vi.useFakeTimers({ toFake: ['performance', 'Date'] }));

@@ -4,10 +4,10 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { toLabConnection } from '../../../lab/cluster/connection.ts';
 import { openMemberPage } from '../../../src/collector/peer-daemons/member-page.ts';
 import { openPeerDaemons } from '../../../src/collector/peer-daemons/peer-daemons.ts';
 import { createPeerMetrics } from '../../../src/collector/peer-daemons/peer-metrics.ts';
-import { toLabConnection } from '../../lab/connection.ts';
 import { clusterId, makeDaemonSample, memberId } from './member-pages.ts';
 
 const url = 'http://10.0.0.11:8080/member';

@@ -2,15 +2,15 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test, vi } from 'vitest';
-import { apiServerRole } from '../../../src/collector/discovery/certificate-roles.ts';
-import { readCertificateExpiries, watchCertificates } from '../../../src/collector/poll/certificate-expiry.ts';
 import {
   createAuthority,
   issueClientCert,
   makeExpiredOptions,
   makeExpiringOptions,
   writePem,
-} from '../../lab/certificates.ts';
+} from '../../../lab/cluster/certificates.ts';
+import { apiServerRole } from '../../../src/collector/discovery/certificate-roles.ts';
+import { readCertificateExpiries, watchCertificates } from '../../../src/collector/poll/certificate-expiry.ts';
 
 const day = 86_400_000;
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-ends-'));

@@ -1,10 +1,10 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { type MemberPlan, makeSample, toMemberId } from '../../../lab/samples/samples.ts';
 import { createMemberReads } from '../../../src/collector/poll/member-reads.ts';
 import { EtcdError } from '../../../src/collector/transport/etcd-error.ts';
 import type { EtcdClient } from '../../../src/collector/transport/grpc/etcd-client.ts';
 import { encodeLock } from '../../../src/collector/transport/lock-key.ts';
 import type { ErrorCode } from '../../../src/model/sample/sample.ts';
-import { type MemberPlan, makeSample, toMemberId } from '../../model/samples.ts';
 
 beforeEach(() => vi.useFakeTimers());
 afterEach(() => vi.useRealTimers());

@@ -1,13 +1,13 @@
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { findFreePort } from '../../../lab/cluster/ports.ts';
+import { listen } from '../../../lab/fakes/listen.ts';
 import { createPoller } from '../../../src/collector/poll/poller.ts';
 import type { Connection } from '../../../src/collector/transport/connection.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
-import { listen } from '../../lab/listen.ts';
-import { findFreePort } from '../../lab/ports.ts';
 
 test('without an endpoint, scrapes only the configured URLs and reports why one fails', async () => {
   const server = createServer((_, response) => response.end('etcd_server_id{server_id="a1"} 1\n'));

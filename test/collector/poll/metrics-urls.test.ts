@@ -1,11 +1,11 @@
 import { createServer } from 'node:http';
 import { expect, onTestFinished, test } from 'vitest';
+import { encodeMessage } from '../../../lab/clients/protobuf.ts';
+import { findFreePort } from '../../../lab/cluster/ports.ts';
+import { startFakeGrpc } from '../../../lab/fakes/hostile-grpc.ts';
+import { listen } from '../../../lab/fakes/listen.ts';
 import { createPoller } from '../../../src/collector/poll/poller.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
-import { startFakeGrpc } from '../../lab/hostile-grpc.ts';
-import { listen } from '../../lab/listen.ts';
-import { findFreePort } from '../../lab/ports.ts';
-import { encodeMessage } from '../../lab/protobuf.ts';
 
 /** Serves a metrics page of member `id`, and returns its URL. */
 async function startPage(id: string): Promise<string> {

@@ -1,14 +1,14 @@
 import { createServer } from 'node:http';
 import { afterEach, expect, test } from 'vitest';
+import { startSilentTcp } from '../../../lab/fakes/hostile-tcp.ts';
+import { type ListeningServer, listen } from '../../../lab/fakes/listen.ts';
+import { sampleCluster } from '../../../lab/samples/samples.ts';
+import { eventually } from '../../../lab/wait.ts';
 import { createPeerPorts } from '../../../src/collector/poll/peer-ports.ts';
 import { createClosedError } from '../../../src/collector/transport/connection-errors.ts';
 import { toSampleError } from '../../../src/collector/transport/etcd-error.ts';
 import { isEtcdPeerPort, probePeerPort } from '../../../src/collector/transport/port-probe.ts';
 import type { ClusterSample, MemberSample } from '../../../src/model/sample/sample.ts';
-import { startSilentTcp } from '../../lab/hostile-tcp.ts';
-import { type ListeningServer, listen } from '../../lab/listen.ts';
-import { eventually } from '../../lab/wait.ts';
-import { sampleCluster } from '../../model/samples.ts';
 
 const servers: ListeningServer[] = [];
 const closings: AbortController[] = [];

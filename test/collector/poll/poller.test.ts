@@ -2,9 +2,9 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { createAuthority, issueClientCert, writeAuthority, writePem } from '../../../lab/cluster/certificates.ts';
+import { findFreePort } from '../../../lab/cluster/ports.ts';
 import { createPoller } from '../../../src/collector/poll/poller.ts';
-import { createAuthority, issueClientCert, writeAuthority, writePem } from '../../lab/certificates.ts';
-import { findFreePort } from '../../lab/ports.ts';
 
 test('reports unusable changed TLS files even before members are known', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'etcdoc-poller-'));

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { type MemberPlan, makeMember } from '../../../lab/samples/samples.ts';
 import { createTunnelMetrics } from '../../../src/collector/poll/tunnel-metrics.ts';
-import { type MemberPlan, makeMember } from '../../model/samples.ts';
 
 test('the freshest page is used, but without Status only one that was requested after Status failed', async () => {
   let now = 0;

@@ -1,9 +1,9 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { toMemberId } from '../../../lab/samples/samples.ts';
 import { createAddressChecker } from '../../../src/collector/poll/unknown-addresses.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { makePeersPage, makeView, simulateSamples } from '../../model/causes/views.ts';
-import { toMemberId } from '../../model/samples.ts';
 
 const failedSends = `etcd_network_peer_sent_failures_total{To="${toMemberId('c')}"}`;
 

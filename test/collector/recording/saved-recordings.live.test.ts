@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { afterAll, expect, test } from 'vitest';
+import { compressors, compressWith, createArchive, textEncoders } from '../../../lab/files/file-formats.ts';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
-import { compressors, compressWith, createArchive, textEncoders } from '../../lab/file-formats.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-saved-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

@@ -1,12 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { startCluster } from '../../../lab/cluster/cluster.ts';
+import { toLabConnection } from '../../../lab/cluster/connection.ts';
+import type { LabCluster } from '../../../lab/cluster/lab-cluster.ts';
 import { createPoller } from '../../../src/collector/poll/poller.ts';
 import type { Connection } from '../../../src/collector/transport/connection.ts';
 import { createEntryReader } from '../../../src/diagnostics/server-log/parse/read-entries.ts';
 import { matchLogPattern } from '../../../src/diagnostics/server-log/patterns/match-pattern.ts';
-import { startCluster } from '../../lab/cluster.ts';
-import { toLabConnection } from '../../lab/connection.ts';
-import type { LabCluster } from '../../lab/lab-cluster.ts';
 
 async function poll(connection: Connection, count: number) {
   const poller = createPoller({ ...connection, metricsUrls: [] }, { intervalSeconds: 0.05, statusOnly: true });

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { startSilentTcp } from '../../../lab/fakes/hostile-tcp.ts';
 import { parseServerHello, readServerHello } from '../../../src/collector/transport/server-hello.ts';
-import { startSilentTcp } from '../../lab/hostile-tcp.ts';
 
 test('a malformed certificate message yields no certificate', () => {
   fc.assert(

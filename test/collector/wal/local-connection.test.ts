@@ -2,11 +2,11 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { toLabConnection } from '../../../lab/cluster/connection.ts';
+import { createWalWriter } from '../../../lab/files/wal-writer.ts';
 import type { LocalEtcdSearch } from '../../../src/collector/discovery/local-etcd.ts';
 import { findQueriedEtcd } from '../../../src/collector/wal/local-connection.ts';
 import { createLocalWalSampler } from '../../../src/collector/wal/wal-sampler.ts';
-import { toLabConnection } from '../../lab/connection.ts';
-import { createWalWriter } from '../../lab/wal-writer.ts';
 
 let root = '';
 const toLocalEtcd = (name: string) => ({ dataDir: join(root, name) });

@@ -2,11 +2,11 @@ import { mkdtempSync, readdirSync, readlinkSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest';
+import { encodeProtobufObject } from '../../../lab/clients/kubernetes-object.ts';
+import { createWalWriter } from '../../../lab/files/wal-writer.ts';
 import { createWalSampler } from '../../../src/collector/wal/wal-sampler.ts';
 import type { WritesSample } from '../../../src/model/sample/writes-sample.ts';
 import { guardedFs } from '../../../src/system/guarded-fs/guarded-fs.ts';
-import { encodeProtobufObject } from '../../lab/kubernetes-object.ts';
-import { createWalWriter } from '../../lab/wal-writer.ts';
 
 let dataDir: string;
 let etcd: ReturnType<typeof createWalWriter>;

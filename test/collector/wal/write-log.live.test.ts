@@ -1,15 +1,19 @@
 import { rmSync } from 'node:fs';
 import { afterEach, describe, expect, test } from 'vitest';
+import {
+  encodeEncryptedObject,
+  encodeJsonObject,
+  encodeProtobufObject,
+} from '../../../lab/clients/kubernetes-object.ts';
+import { startCluster } from '../../../lab/cluster/cluster.ts';
+import { toLabConnection } from '../../../lab/cluster/connection.ts';
+import type { LabCluster } from '../../../lab/cluster/lab-cluster.ts';
+import { waitForLeader } from '../../../lab/cluster/leadership.ts';
+import type { LabMember } from '../../../lab/cluster/member.ts';
+import { kill9, restart } from '../../../lab/inject/signals.ts';
+import { eventually } from '../../../lab/wait.ts';
 import { createWalSampler } from '../../../src/collector/wal/wal-sampler.ts';
 import type { WritesSample } from '../../../src/model/sample/writes-sample.ts';
-import { startCluster } from '../../lab/cluster.ts';
-import { toLabConnection } from '../../lab/connection.ts';
-import { kill9, restart } from '../../lab/faults.ts';
-import { encodeEncryptedObject, encodeJsonObject, encodeProtobufObject } from '../../lab/kubernetes-object.ts';
-import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { waitForLeader } from '../../lab/leadership.ts';
-import type { LabMember } from '../../lab/member.ts';
-import { eventually } from '../../lab/wait.ts';
 import { startPolling } from '../polling.ts';
 
 const closers: (() => unknown)[] = [];

@@ -2,15 +2,15 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, utimesSync, writeFileSync
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from 'vitest';
+import { startCluster } from '../../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../../lab/cluster/lab-cluster.ts';
+import { saveSnapshot } from '../../../lab/cluster/snapshots.ts';
+import { runProgram } from '../../../lab/program/program.ts';
+import { type RunningDaemon, startDaemon } from '../../../lab/program/start-daemon.ts';
+import { eventually } from '../../../lab/wait.ts';
 import { type FileVerdicts, scanBackups } from '../../../src/diagnostics/backup/scan-backups.ts';
 import { createBackupScanner } from '../../../src/diagnostics/backup/scan-process.ts';
-import { runProgram } from '../../cli/program.ts';
 import { makeStoredRecord } from '../../diagnostics/backup/stored-records.ts';
-import { startCluster } from '../../lab/cluster.ts';
-import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { saveSnapshot } from '../../lab/snapshots.ts';
-import { eventually } from '../../lab/wait.ts';
-import { type RunningDaemon, startDaemon } from '../start-daemon.ts';
 import { listAlertOccasions, waitForSamples } from './daemons.ts';
 
 let cluster: LabCluster;

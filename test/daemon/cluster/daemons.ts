@@ -1,6 +1,6 @@
 import { afterAll, expect } from 'vitest';
-import { eventually } from '../../lab/wait.ts';
-import { type DaemonLogLine, type RunningDaemon, startDaemon } from '../start-daemon.ts';
+import { type DaemonLogLine, type RunningDaemon, startDaemon } from '../../../lab/program/start-daemon.ts';
+import { eventually } from '../../../lab/wait.ts';
 
 /** Returns a function that starts a daemon. The daemons are killed after the calling file's tests. */
 export function setUpDaemons() {

@@ -1,8 +1,8 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { kill9, restart } from '../../lab/faults.ts';
-import { startLoad } from '../../lab/load.ts';
-import { fillQuota, recoverQuota } from '../../lab/quota.ts';
-import { slowDownDisk } from '../../lab/slow-disk.ts';
+import { startLoad } from '../../../lab/clients/load.ts';
+import { fillQuota, recoverQuota } from '../../../lab/clients/quota.ts';
+import { kill9, restart } from '../../../lab/inject/signals.ts';
+import { slowDownDisk } from '../../../lab/inject/slow-disk.ts';
 import { listAlertOccasions, setUpDaemons, waitForAlertOnPages } from './daemons.ts';
 import { startWatchedCluster, type WatchedCluster } from './watched-cluster.ts';
 

@@ -3,13 +3,13 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { killChild } from '../../../lab/children.ts';
+import { type LabHost, type LabHosts, openHosts } from '../../../lab/hosts/hosts.ts';
+import { resolveProgramCommand } from '../../../lab/program/program.ts';
+import type { DaemonLogLine } from '../../../lab/program/start-daemon.ts';
+import { eventually } from '../../../lab/wait.ts';
 import { memberHeader } from '../../../src/daemon/http/page.ts';
 import { probeIntervalMs } from '../../../src/daemon/peers/peer-liveness.ts';
-import { resolveProgramCommand } from '../../cli/program.ts';
-import { killChild } from '../../lab/children.ts';
-import { type LabHost, type LabHosts, openHosts } from '../../lab/hosts.ts';
-import { eventually } from '../../lab/wait.ts';
-import type { DaemonLogLine } from '../start-daemon.ts';
 
 /**
  * A script that serves a connected member's metrics page on its host's loopback, and logs each request.

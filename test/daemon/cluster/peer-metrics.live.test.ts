@@ -5,14 +5,14 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { killChild } from '../../../lab/children.ts';
+import type { LabHost } from '../../../lab/hosts/hosts.ts';
+import { type Rke2Cluster, startRke2 } from '../../../lab/hosts/rke2.ts';
+import { resolveProgramCommand } from '../../../lab/program/program.ts';
+import { openTerminal } from '../../../lab/terminal/terminal.ts';
+import { eventually } from '../../../lab/wait.ts';
 import type { CheckV1 } from '../../../src/report/schema/check-v1.ts';
 import { retryUntilPassing } from '../../cli/check/run-check.ts';
-import { resolveProgramCommand } from '../../cli/program.ts';
-import { killChild } from '../../lab/children.ts';
-import type { LabHost } from '../../lab/hosts.ts';
-import { type Rke2Cluster, startRke2 } from '../../lab/rke2.ts';
-import { eventually } from '../../lab/wait.ts';
-import { openTerminal } from '../../terminal/terminal.ts';
 
 const run = promisify(execFile);
 

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { kill9, pause, restart, resume } from '../../lab/faults.ts';
-import type { LabMember } from '../../lab/member.ts';
-import { eventually } from '../../lab/wait.ts';
+import type { LabMember } from '../../../lab/cluster/member.ts';
+import { kill9, pause, restart, resume } from '../../../lab/inject/signals.ts';
+import { eventually } from '../../../lab/wait.ts';
 import { listAlertOccasions, setUpDaemons, waitForAlertOnPages, waitForSamples } from './daemons.ts';
 import { startWatchedCluster, type WatchedCluster } from './watched-cluster.ts';
 

@@ -1,13 +1,13 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { startCluster } from '../../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../../lab/cluster/lab-cluster.ts';
+import type { LabMember } from '../../../lab/cluster/member.ts';
+import { findFreePort } from '../../../lab/cluster/ports.ts';
+import { kill9, restart } from '../../../lab/inject/signals.ts';
+import type { RunningDaemon } from '../../../lab/program/start-daemon.ts';
+import { eventually } from '../../../lab/wait.ts';
 import { probeIntervalMs } from '../../../src/daemon/peers/peer-liveness.ts';
 import { writeLenientConfig } from '../../cli/check/run-check.ts';
-import { startCluster } from '../../lab/cluster.ts';
-import { kill9, restart } from '../../lab/faults.ts';
-import type { LabCluster } from '../../lab/lab-cluster.ts';
-import type { LabMember } from '../../lab/member.ts';
-import { findFreePort } from '../../lab/ports.ts';
-import { eventually } from '../../lab/wait.ts';
-import type { RunningDaemon } from '../start-daemon.ts';
 import { listAlertOccasions, setUpDaemons, waitForSamples } from './daemons.ts';
 
 const start = setUpDaemons();

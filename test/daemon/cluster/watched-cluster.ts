@@ -1,10 +1,10 @@
+import { startCluster } from '../../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../../lab/cluster/lab-cluster.ts';
+import { waitForLeader } from '../../../lab/cluster/leadership.ts';
+import type { LabMember } from '../../../lab/cluster/member.ts';
+import type { DaemonLogLine, RunningDaemon } from '../../../lab/program/start-daemon.ts';
 import { writeLenientConfig } from '../../cli/check/run-check.ts';
-import { startCluster } from '../../lab/cluster.ts';
-import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { waitForLeader } from '../../lab/leadership.ts';
-import type { LabMember } from '../../lab/member.ts';
 import { buildConnectionFlags } from '../../scenarios/program.ts';
-import type { DaemonLogLine, RunningDaemon } from '../start-daemon.ts';
 import { isAlertLine, type setUpDaemons } from './daemons.ts';
 
 /** A three-member cluster and a daemon that watches it. `one` and `other` are the followers. */

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { afterEach, describe, expect, test } from 'vitest';
-import { eventually } from '../../lab/wait.ts';
-import { makeHealthyView } from '../../model/views.ts';
-import { makeDaemonState } from './daemon-states.ts';
+import { makeDaemonState } from '../../../lab/samples/daemon-states.ts';
+import { makeHealthyView } from '../../../lab/samples/views.ts';
+import { eventually } from '../../../lab/wait.ts';
 import { openTestListener } from './listeners.ts';
 import { holdConnection, sendRaw } from './raw-sockets.ts';
 

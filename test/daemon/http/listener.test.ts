@@ -5,12 +5,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect as tlsConnect } from 'node:tls';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { type Authority, createAuthority, issueServerCert, type Pem } from '../../../lab/cluster/certificates.ts';
+import { makeDaemonState } from '../../../lab/samples/daemon-states.ts';
+import { makeHealthyView } from '../../../lab/samples/views.ts';
+import { eventually } from '../../../lab/wait.ts';
 import { type ListenerOptions, openListener } from '../../../src/daemon/http/listener.ts';
 import { UsageError } from '../../../src/text/errors.ts';
-import { type Authority, createAuthority, issueServerCert, type Pem } from '../../lab/certificates.ts';
-import { eventually } from '../../lab/wait.ts';
-import { makeHealthyView } from '../../model/views.ts';
-import { makeDaemonState } from './daemon-states.ts';
 import { openTestListener } from './listeners.ts';
 import { holdConnection, sendRaw } from './raw-sockets.ts';
 

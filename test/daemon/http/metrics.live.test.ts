@@ -1,11 +1,11 @@
 import { describe, expect, test, vi } from 'vitest';
+import { makeDaemonState } from '../../../lab/samples/daemon-states.ts';
+import { makeHealthyView, makeTroubledView } from '../../../lab/samples/views.ts';
 import { createMetricsPage } from '../../../src/daemon/http/metrics-page.ts';
 import { createTrafficCounter } from '../../../src/daemon/http/traffic.ts';
 import type { DaemonTotals } from '../../../src/daemon/state/daemon-state.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { makeHealthyView, makeTroubledView } from '../../model/views.ts';
 import { checkOpenMetrics, parseExposition } from '../../report/exposition-lines.ts';
-import { makeDaemonState } from './daemon-states.ts';
 import { openTestListener } from './listeners.ts';
 import { lintMetrics } from './promtool.ts';
 import { readRecordedViews } from './recorded-views.ts';

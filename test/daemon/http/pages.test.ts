@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import { makeDaemonState, zeroTotals } from '../../../lab/samples/daemon-states.ts';
+import { makeHealthyView, makeTroubledView } from '../../../lab/samples/views.ts';
 import { daemonPages } from '../../../src/daemon/http/pages.ts';
-import { makeHealthyView, makeTroubledView } from '../../model/views.ts';
-import { makeDaemonState, zeroTotals } from './daemon-states.ts';
 import { openTestListener } from './listeners.ts';
 
 const get = async (url: string, init?: RequestInit) => {

@@ -1,9 +1,9 @@
 import { mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { hasExited, killChild, removeAtExit, removeDirectory, startChild } from '../../lab/children.ts';
-import { findFreePort } from '../../lab/ports.ts';
-import { eventually } from '../../lab/wait.ts';
+import { hasExited, killChild, removeAtExit, removeDirectory, startChild } from '../../../lab/children.ts';
+import { findFreePort } from '../../../lab/cluster/ports.ts';
+import { eventually } from '../../../lab/wait.ts';
 
 export type PrometheusServer = {
   /** Runs an instant query, and returns the labels and value of each series. */

@@ -1,9 +1,9 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { Worker } from 'node:worker_threads';
 import { afterEach, expect, onTestFinished, test } from 'vitest';
-import { eventually } from '../../lab/wait.ts';
-import { makeTroubledView } from '../../model/views.ts';
-import { makeDaemonState, zeroTotals } from './daemon-states.ts';
+import { makeDaemonState, zeroTotals } from '../../../lab/samples/daemon-states.ts';
+import { makeTroubledView } from '../../../lab/samples/views.ts';
+import { eventually } from '../../../lab/wait.ts';
 import { openTestListener } from './listeners.ts';
 import { holdConnection, sendRaw } from './raw-sockets.ts';
 

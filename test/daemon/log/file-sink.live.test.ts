@@ -3,9 +3,9 @@ import { mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { resolveProgramCommand } from '../../cli/program.ts';
-import { findFreePort } from '../../lab/ports.ts';
-import { eventually } from '../../lab/wait.ts';
+import { findFreePort } from '../../../lab/cluster/ports.ts';
+import { resolveProgramCommand } from '../../../lab/program/program.ts';
+import { eventually } from '../../../lab/wait.ts';
 
 /**
  * A file size limit simulates a full disk.

@@ -2,10 +2,10 @@ import { existsSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
-import { hasExited, killChild, removeAtExit, removeDirectory, startChild } from '../../lab/children.ts';
-import { type ListeningServer, listen } from '../../lab/listen.ts';
-import { findFreePort } from '../../lab/ports.ts';
-import { eventually } from '../../lab/wait.ts';
+import { hasExited, killChild, removeAtExit, removeDirectory, startChild } from '../../../lab/children.ts';
+import { findFreePort } from '../../../lab/cluster/ports.ts';
+import { type ListeningServer, listen } from '../../../lab/fakes/listen.ts';
+import { eventually } from '../../../lab/wait.ts';
 
 /** An alert as Alertmanager's API lists it. */
 type ListedAlert = {

@@ -3,12 +3,12 @@ import { request } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { removeAtExit, removeDirectory } from '../../../lab/children.ts';
+import { createAuthority, issueServerCert, writeAuthority, writePem } from '../../../lab/cluster/certificates.ts';
+import { eventually } from '../../../lab/wait.ts';
 import { type AlertmanagerConfig, openAlertmanager } from '../../../src/daemon/outputs/alertmanager.ts';
 import type { AlertOutput, OutputContext } from '../../../src/daemon/outputs/delivery.ts';
 import type { AlertNotification } from '../../../src/model/alerts/notification.ts';
-import { createAuthority, issueServerCert, writeAuthority, writePem } from '../../lab/certificates.ts';
-import { removeAtExit, removeDirectory } from '../../lab/children.ts';
-import { eventually } from '../../lab/wait.ts';
 import { type AlertmanagerServer, startAlertmanager } from './alertmanager-server.ts';
 import { makeNotification, makeOutputContext, slowDiskCause } from './notifications.ts';
 

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { eventually, sleep } from '../../../lab/wait.ts';
 import {
   type AttemptResult,
   createDelivery,
@@ -6,7 +7,6 @@ import {
   deliveryLimits,
 } from '../../../src/daemon/outputs/delivery.ts';
 import type { AlertMessage } from '../../../src/daemon/outputs/queue.ts';
-import { eventually, sleep } from '../../lab/wait.ts';
 
 const quickLimits: DeliveryLimits = {
   ...deliveryLimits,

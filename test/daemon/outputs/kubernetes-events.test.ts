@@ -2,13 +2,13 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Event } from 'kubernetes-types/events/v1.js';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { eventually } from '../../../lab/wait.ts';
 import type { AlertOutput } from '../../../src/daemon/outputs/delivery.ts';
 import {
   type KubernetesEventsConfig,
   openKubernetesEvents,
   toKubeEvent,
 } from '../../../src/daemon/outputs/kubernetes-events.ts';
-import { eventually } from '../../lab/wait.ts';
 import { type KubernetesServer, startKubernetes } from './kubernetes-server.ts';
 import { makeNotification, makeOutputContext, slowDiskCause } from './notifications.ts';
 

@@ -4,9 +4,9 @@ import { createServer } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Event } from 'kubernetes-types/events/v1.js';
-import { createAuthority, issueServerCert, writeAuthority } from '../../lab/certificates.ts';
-import { removeAtExit, removeDirectory } from '../../lab/children.ts';
-import { listen } from '../../lab/listen.ts';
+import { removeAtExit, removeDirectory } from '../../../lab/children.ts';
+import { createAuthority, issueServerCert, writeAuthority } from '../../../lab/cluster/certificates.ts';
+import { listen } from '../../../lab/fakes/listen.ts';
 
 export type KubernetesServer = {
   /** The variables in which the kubelet passes the API server's address to a pod. */

@@ -1,15 +1,15 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { type HostileKind, startHostileHttp } from '../../../lab/fakes/hostile-http.ts';
+import { pickRefusedUrl, startSilentTcp } from '../../../lab/fakes/hostile-tcp.ts';
+import type { ListeningServer } from '../../../lab/fakes/listen.ts';
+import { eventually } from '../../../lab/wait.ts';
 import { parseConfig } from '../../../src/cli/options/parse-config.ts';
 import type { AlertOutput } from '../../../src/daemon/outputs/delivery.ts';
 import { type OutputsConfig, openOutputs, outputDefinitions } from '../../../src/daemon/outputs/outputs.ts';
 import { UsageError } from '../../../src/text/errors.ts';
 import { measureCpuSeconds } from '../../cpu-time.ts';
-import { type HostileKind, startHostileHttp } from '../../lab/hostile-http.ts';
-import { pickRefusedUrl, startSilentTcp } from '../../lab/hostile-tcp.ts';
-import type { ListeningServer } from '../../lab/listen.ts';
-import { eventually } from '../../lab/wait.ts';
 import { makeNotification, makeOutputContext } from './notifications.ts';
 
 const servers: ListeningServer[] = [];

@@ -1,11 +1,11 @@
 import { once } from 'node:events';
 import { createServer, type IncomingMessage } from 'node:http';
 import { afterEach, describe, expect, test } from 'vitest';
+import { type HostileKind, startHostileHttp } from '../../../lab/fakes/hostile-http.ts';
+import { pickRefusedUrl, startSilentTcp } from '../../../lab/fakes/hostile-tcp.ts';
+import { type ListeningServer, listen } from '../../../lab/fakes/listen.ts';
 import type { AttemptResult } from '../../../src/daemon/outputs/delivery.ts';
 import { postJsonOnce } from '../../../src/daemon/outputs/receiver.ts';
-import { type HostileKind, startHostileHttp } from '../../lab/hostile-http.ts';
-import { pickRefusedUrl, startSilentTcp } from '../../lab/hostile-tcp.ts';
-import { type ListeningServer, listen } from '../../lab/listen.ts';
 
 const open: ListeningServer[] = [];
 afterEach(async () => {

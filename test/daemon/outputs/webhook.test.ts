@@ -3,12 +3,12 @@ import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { removeAtExit } from '../../../lab/children.ts';
+import { type ListeningServer, listen } from '../../../lab/fakes/listen.ts';
+import { eventually } from '../../../lab/wait.ts';
 import { formatLogLine, toDaemonLogEntry } from '../../../src/daemon/log/daemon-log.ts';
 import type { AlertOutput } from '../../../src/daemon/outputs/delivery.ts';
 import { openWebhook, type WebhookConfig } from '../../../src/daemon/outputs/webhook.ts';
-import { removeAtExit } from '../../lab/children.ts';
-import { type ListeningServer, listen } from '../../lab/listen.ts';
-import { eventually } from '../../lab/wait.ts';
 import { makeNotification, makeOutputContext, slowDiskCause } from './notifications.ts';
 
 let directory: string;

@@ -1,8 +1,8 @@
 import { syncBuiltinESMExports } from 'node:module';
 import os, { hostname } from 'node:os';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { onBun } from '../../../lab/runtime.ts';
 import { isLocalName, listLocalNames } from '../../../src/daemon/peers/local-member.ts';
-import { onBun } from '../../lab/runtime.ts';
 import { skipUnless } from '../../skips.ts';
 
 test(

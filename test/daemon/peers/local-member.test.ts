@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import { sampleCluster, toMemberId } from '../../../lab/samples/samples.ts';
 import { findLocalMemberId, isLocalName } from '../../../src/daemon/peers/local-member.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
-import { sampleCluster, toMemberId } from '../../model/samples.ts';
 
 const localNames = new Set(['cp-1', '10.0.0.11', 'fd00::11']);
 const configuredEndpoints = ['https://127.0.0.1:2379'];

@@ -1,10 +1,10 @@
 import { createServer, type RequestListener } from 'node:http';
 import { describe, expect, test } from 'vitest';
+import { listen } from '../../../lab/fakes/listen.ts';
+import { sampleCluster, toMemberId } from '../../../lab/samples/samples.ts';
+import { eventually } from '../../../lab/wait.ts';
 import { type PeerLiveness, watchPeerLiveness } from '../../../src/daemon/peers/peer-liveness.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
-import { listen } from '../../lab/listen.ts';
-import { eventually } from '../../lab/wait.ts';
-import { sampleCluster, toMemberId } from '../../model/samples.ts';
 
 const none = new Set<string>();
 

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
+import { makePage, makeSample, sampleCluster, toMemberId } from '../../../lab/samples/samples.ts';
 import { createAlertFilter } from '../../../src/daemon/peers/reporting-daemon.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { Alert } from '../../../src/model/view/finding.ts';
-import { makePage, makeSample, sampleCluster, toMemberId } from '../../model/samples.ts';
 
 const buildAlert = (subject: string, subjectType?: Alert['finding']['subjectType']): Alert =>
   ({ subject, check: 'stale', finding: { subjectType } }) as Alert;

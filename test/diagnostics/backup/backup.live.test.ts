@@ -4,13 +4,13 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
+import { compressors, compressWith, createArchive } from '../../../lab/files/file-formats.ts';
+import { makeHealthyView } from '../../../lab/samples/views.ts';
 import { backupDiagnostic } from '../../../src/diagnostics/backup/backup.ts';
 import type { EtcdLocation } from '../../../src/diagnostics/diagnostic.ts';
 import { findFileSystem } from '../../../src/system/guarded-fs/file-systems.ts';
 import { type BoltBuckets, encodeBolt } from '../../collector/etcd-files/write-bolt.ts';
 import { defaultBuckets, makeKeyBucket } from '../../inspect/buckets.ts';
-import { compressors, compressWith, createArchive } from '../../lab/file-formats.ts';
-import { makeHealthyView } from '../../model/views.ts';
 import { makeFakeContext, runToCompletion } from '../fake-context.ts';
 import { makeStoredRecord, type StoredRecord, serveRecords } from './stored-records.ts';
 

@@ -13,13 +13,13 @@ import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { runProgram } from '../../cli/program.ts';
-import { resolveEtcdBinary } from '../../lab/binaries.ts';
-import { startCluster } from '../../lab/cluster.ts';
-import { compressors, compressWith, createArchive } from '../../lab/file-formats.ts';
-import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { installPrograms } from '../../scenarios/install-programs.ts';
-import { runShellLine } from '../../scenarios/run-shell-line.ts';
+import { startCluster } from '../../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../../lab/cluster/lab-cluster.ts';
+import { compressors, compressWith, createArchive } from '../../../lab/files/file-formats.ts';
+import { installPrograms } from '../../../lab/hosts/install-programs.ts';
+import { runShellLine } from '../../../lab/hosts/run-shell-line.ts';
+import { runProgram } from '../../../lab/program/program.ts';
+import { resolveEtcdBinary } from '../../../lab/servers/binaries.ts';
 
 describe.each(['3.4', '3.5'] as const)('snapshots of etcd %s', (version) => {
   let clusters: readonly LabCluster[] = [];

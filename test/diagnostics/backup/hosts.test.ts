@@ -2,12 +2,12 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { toLabConnection } from '../../../lab/cluster/connection.ts';
+import { hosts } from '../../../lab/hosts/host-trees.ts';
+import { writeHost } from '../../../lab/hosts/write-host.ts';
 import { discover } from '../../../src/collector/discovery/discover.ts';
 import { findLocalEtcd } from '../../../src/collector/discovery/local-etcd.ts';
 import { backupDiagnostic } from '../../../src/diagnostics/backup/backup.ts';
-import { hosts } from '../../collector/discovery/hosts.ts';
-import { writeHost } from '../../collector/discovery/write-host.ts';
-import { toLabConnection } from '../../lab/connection.ts';
 import { runWithConsent } from '../run-with-consent.ts';
 
 const base = mkdtempSync(join(tmpdir(), 'etcdoc-backup-hosts-'));

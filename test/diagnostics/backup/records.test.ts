@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
+import { makeMember } from '../../../lab/samples/samples.ts';
 import { parseSnapshotRecord } from '../../../src/diagnostics/backup/parse-record.ts';
 import { readSnapshotRecords } from '../../../src/diagnostics/backup/read-records.ts';
-import { makeMember } from '../../model/samples.ts';
 import { makeStoredRecord, type StoredRecord, serveRecords } from './stored-records.ts';
 
 const parse = (text: string) => parseSnapshotRecord(Buffer.from(text));

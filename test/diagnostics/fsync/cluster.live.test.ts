@@ -1,14 +1,14 @@
 import { readdirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { startLoad } from '../../../lab/clients/load.ts';
+import { startCluster } from '../../../lab/cluster/cluster.ts';
+import { toLabConnection } from '../../../lab/cluster/connection.ts';
+import { eventually } from '../../../lab/wait.ts';
 import { createPoller } from '../../../src/collector/poll/poller.ts';
 import { fsyncDiagnostic } from '../../../src/diagnostics/fsync/fsync.ts';
 import { probeFileName } from '../../../src/diagnostics/fsync/probe.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
-import { startCluster } from '../../lab/cluster.ts';
-import { toLabConnection } from '../../lab/connection.ts';
-import { startLoad } from '../../lab/load.ts';
-import { eventually } from '../../lab/wait.ts';
 import { runWithConsent } from '../run-with-consent.ts';
 
 test('the disk of a running etcd is measured beside its data, and the file is removed', async () => {

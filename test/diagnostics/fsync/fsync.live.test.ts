@@ -13,6 +13,7 @@ import {
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { makeClusterView, makeMemberView, makeReadings } from '../../../lab/samples/views.ts';
 import { concludeFsync, fsyncDiagnostic } from '../../../src/diagnostics/fsync/fsync.ts';
 import {
   findProbeTarget,
@@ -21,7 +22,6 @@ import {
   probeFileName,
   probeWriteBytes,
 } from '../../../src/diagnostics/fsync/probe.ts';
-import { makeClusterView, makeMemberView, makeReadings } from '../../model/views.ts';
 import { needsRoot } from '../../skips.ts';
 import { makeFakeContext, runToCompletion } from '../fake-context.ts';
 

@@ -1,10 +1,10 @@
 import { execFileSync } from 'node:child_process';
 import { crc32 } from 'node:zlib';
 import { afterEach, describe, expect, test } from 'vitest';
-import { runProgram } from '../../cli/program.ts';
-import { resolveEtcdBinary } from '../../lab/binaries.ts';
-import { startCluster } from '../../lab/cluster.ts';
-import type { LabCluster } from '../../lab/lab-cluster.ts';
+import { startCluster } from '../../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../../lab/cluster/lab-cluster.ts';
+import { runProgram } from '../../../lab/program/program.ts';
+import { resolveEtcdBinary } from '../../../lab/servers/binaries.ts';
 
 let cluster: LabCluster | undefined;
 afterEach(() => cluster?.stop());

@@ -5,11 +5,11 @@ import { truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { load } from 'js-yaml';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { resolveProgramCommand, runProgram } from '../../cli/program.ts';
-import { startCluster } from '../../lab/cluster.ts';
-import { terminate } from '../../lab/faults.ts';
-import { encodeProtobufObject } from '../../lab/kubernetes-object.ts';
-import type { LabCluster } from '../../lab/lab-cluster.ts';
+import { encodeProtobufObject } from '../../../lab/clients/kubernetes-object.ts';
+import { startCluster } from '../../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../../lab/cluster/lab-cluster.ts';
+import { terminate } from '../../../lab/inject/signals.ts';
+import { resolveProgramCommand, runProgram } from '../../../lab/program/program.ts';
 
 const planted = 'hunter2-planted';
 const secretKey = '/registry/secrets/shop/db';

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { encodeEncryptedObject } from '../../../lab/clients/kubernetes-object.ts';
 import { parseEtcdctlOutput } from '../../../src/diagnostics/object/etcdctl-output.ts';
-import { encodeEncryptedObject } from '../../lab/kubernetes-object.ts';
 
 const objects = ['deployment.pb', 'lease.pb', 'widget.json', 'widget.cbor'].map((name) =>
   readFileSync(new URL(`../../fixtures/kubernetes/from-go/${name}`, import.meta.url)),

@@ -1,14 +1,18 @@
 import { dump, load } from 'js-yaml';
 import { describe, expect, test } from 'vitest';
+import {
+  encodeEncryptedObject,
+  encodeJsonObject,
+  encodeProtobufObject,
+} from '../../../lab/clients/kubernetes-object.ts';
+import { encodeMessage, type Field } from '../../../lab/clients/protobuf.ts';
+import { makeHealthyView } from '../../../lab/samples/views.ts';
 import { writeCbor } from '../../../src/diagnostics/object/cbor.ts';
 import { describeObject } from '../../../src/diagnostics/object/conclusion.ts';
 import { encodeDocument } from '../../../src/diagnostics/object/encode-document.ts';
 import { diagnoseOfflineObject } from '../../../src/diagnostics/object/object.ts';
 import { encodeStoredObject } from '../../../src/diagnostics/object/storage-format.ts';
 import { formatDiagnosticJson, formatDiagnosticResult } from '../../../src/report/diagnostic-report.ts';
-import { encodeEncryptedObject, encodeJsonObject, encodeProtobufObject } from '../../lab/kubernetes-object.ts';
-import { encodeMessage, type Field } from '../../lab/protobuf.ts';
-import { makeHealthyView } from '../../model/views.ts';
 import { makeFakeContext, runToCompletion } from '../fake-context.ts';
 
 const planted = 'hunter2-planted';

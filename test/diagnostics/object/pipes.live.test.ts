@@ -3,11 +3,11 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { load, loadAll } from 'js-yaml';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { resolveProgramCommand, runProgram } from '../../cli/program.ts';
-import { startCluster } from '../../lab/cluster.ts';
-import { encodeEncryptedObject, encodeProtobufObject } from '../../lab/kubernetes-object.ts';
-import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { openProgram } from '../../terminal/program.ts';
+import { encodeEncryptedObject, encodeProtobufObject } from '../../../lab/clients/kubernetes-object.ts';
+import { startCluster } from '../../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../../lab/cluster/lab-cluster.ts';
+import { resolveProgramCommand, runProgram } from '../../../lab/program/program.ts';
+import { openProgram } from '../../../lab/terminal/program.ts';
 
 const resolveFixture = (name: string) => fileURLToPath(new URL(`../../fixtures/kubernetes/${name}`, import.meta.url));
 const planted = 'hunter2-planted';

@@ -2,9 +2,9 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { compressWith, createArchive, textEncoders } from '../../../lab/files/file-formats.ts';
 import { encodeDocument } from '../../../src/diagnostics/object/encode-document.ts';
 import { createEtcdctlSource } from '../../../src/diagnostics/object/source.ts';
-import { compressWith, createArchive, textEncoders } from '../../lab/file-formats.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-saved-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

@@ -2,6 +2,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import fc from 'fast-check';
 import { load } from 'js-yaml';
 import { describe, expect, test } from 'vitest';
+import { encodeMessage } from '../../../lab/clients/protobuf.ts';
 import { concludeObjects, reportObject } from '../../../src/diagnostics/object/conclusion.ts';
 import { encodeDocument } from '../../../src/diagnostics/object/encode-document.ts';
 import definitions from '../../../src/diagnostics/object/protobuf/definitions.json' with { type: 'json' };
@@ -9,7 +10,6 @@ import { getMessageFields, isMessageType } from '../../../src/diagnostics/object
 import { encodeStoredObject } from '../../../src/diagnostics/object/storage-format.ts';
 import type { ObjectEncoding } from '../../../src/model/core/diagnostic.ts';
 import { formatDiagnosticJson, formatDiagnosticResult } from '../../../src/report/diagnostic-report.ts';
-import { encodeMessage } from '../../lab/protobuf.ts';
 
 const fixtures = new URL('../../fixtures/kubernetes/', import.meta.url);
 const readFixture = (path: string) => readFileSync(new URL(path, fixtures));

@@ -1,22 +1,22 @@
 // @module-tag safety
 
 import { afterEach, expect, test } from 'vitest';
+import { getInteger } from '../../../lab/clients/protobuf.ts';
+import { fillQuota } from '../../../lab/clients/quota.ts';
+import { startCluster } from '../../../lab/cluster/cluster.ts';
+import { toLabConnection } from '../../../lab/cluster/connection.ts';
+import type { LabCluster } from '../../../lab/cluster/lab-cluster.ts';
+import type { LabMember } from '../../../lab/cluster/member.ts';
+import type { ClusterOptions } from '../../../lab/cluster/options.ts';
+import { kill9, pause, resume } from '../../../lab/inject/signals.ts';
+import { runProgram } from '../../../lab/program/program.ts';
+import { openProgram } from '../../../lab/terminal/program.ts';
+import { eventually } from '../../../lab/wait.ts';
 import { createPoller } from '../../../src/collector/poll/poller.ts';
 import { diagnostics } from '../../../src/diagnostics/diagnostics.ts';
 import { perfDiagnostic } from '../../../src/diagnostics/perf/perf.ts';
 import type { DiagnosticInput } from '../../../src/diagnostics/run.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
-import { runProgram } from '../../cli/program.ts';
-import { startCluster } from '../../lab/cluster.ts';
-import { toLabConnection } from '../../lab/connection.ts';
-import { kill9, pause, resume } from '../../lab/faults.ts';
-import type { LabCluster } from '../../lab/lab-cluster.ts';
-import type { LabMember } from '../../lab/member.ts';
-import type { ClusterOptions } from '../../lab/options.ts';
-import { getInteger } from '../../lab/protobuf.ts';
-import { fillQuota } from '../../lab/quota.ts';
-import { eventually } from '../../lab/wait.ts';
-import { openProgram } from '../../terminal/program.ts';
 import { runWithConsent } from '../run-with-consent.ts';
 
 let cluster: LabCluster | undefined;

@@ -2,10 +2,10 @@
 
 import { spawn } from 'node:child_process';
 import { expect, onTestFinished, test } from 'vitest';
-import { resolveProgramCommand } from '../../cli/program.ts';
-import { startCluster } from '../../lab/cluster.ts';
-import { getInteger } from '../../lab/protobuf.ts';
-import { eventually } from '../../lab/wait.ts';
+import { getInteger } from '../../../lab/clients/protobuf.ts';
+import { startCluster } from '../../../lab/cluster/cluster.ts';
+import { resolveProgramCommand } from '../../../lab/program/program.ts';
+import { eventually } from '../../../lab/wait.ts';
 
 test('when etcdoc is killed during a load, etcd removes its keys', async () => {
   const cluster = await startCluster({ members: 1 });

@@ -1,10 +1,16 @@
 import { describe, expect, test } from 'vitest';
+import {
+  makeBreach,
+  makeClusterView,
+  makeDownMember,
+  makeMemberView,
+  makeReadings,
+} from '../../../lab/samples/views.ts';
 import { type LoadOutcome, runLoad } from '../../../src/diagnostics/perf/load.ts';
 import { findLoadBlocker } from '../../../src/diagnostics/perf/perf.ts';
 import { concludePerf, findBottleneck, type PerfEvidence } from '../../../src/diagnostics/perf/result.ts';
 import type { MetricId } from '../../../src/model/metrics/registry.ts';
 import type { ClusterView, MemberView } from '../../../src/model/view/view.ts';
-import { makeBreach, makeClusterView, makeDownMember, makeMemberView, makeReadings } from '../../model/views.ts';
 
 const mebi = 2 ** 20;
 const withReadings = (given: Partial<Record<MetricId, number | undefined>>) => ({ readings: makeReadings(given) });

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { startTimeMs } from '../../../lab/samples/samples.ts';
 import { clientsDiagnostic } from '../../../src/diagnostics/clients.ts';
 import {
   type LineStats,
@@ -10,7 +11,6 @@ import { matchLogPattern } from '../../../src/diagnostics/server-log/patterns/ma
 import { areLinesUsual } from '../../../src/diagnostics/server-log/usual-lines.ts';
 import { createMonitor, screenOptions } from '../../../src/model/monitor.ts';
 import { simulateFieldCluster } from '../../model/field-cluster.ts';
-import { startTimeMs } from '../../model/samples.ts';
 import { makeFakeContext, runToCompletion } from '../fake-context.ts';
 import { makeLogLine, makeTempDirectory } from '../log-files.ts';
 

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
+import type { WalRecordSpec } from '../../../lab/files/write-wal.ts';
 import { inspectPath } from '../../../src/inspect/inspect.ts';
 import { assessInspection } from '../../../src/inspect/model/assess.ts';
 import { formatInspectReport } from '../../../src/inspect/report/inspect-report.ts';
-import type { WalRecordSpec } from '../../collector/etcd-files/write-wal.ts';
 import { makeTempDirectory } from '../../diagnostics/log-files.ts';
 import { makeDataDirectory, makePutEntries } from '../data-directory.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { type MemberPlan, makePage, sampleCluster, startTimeMs, toMemberId } from '../../../lab/samples/samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
-import { type MemberPlan, makePage, sampleCluster, startTimeMs, toMemberId } from '../samples.ts';
 
 const makeFsyncPlan = (seconds: number, slow: number): MemberPlan => ({
   page: makePage(seconds, {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { type MemberPlan, makePage, sampleCluster, startTimeMs } from '../../../lab/samples/samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
-import { type MemberPlan, makePage, sampleCluster, startTimeMs } from '../samples.ts';
 
 const simulateEventLog = (
   steps: readonly Parameters<typeof sampleCluster>[1][],

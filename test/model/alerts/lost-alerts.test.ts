@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
+import { type MemberPlan, type SamplePlan, sampleCluster, startTimeMs } from '../../../lab/samples/samples.ts';
 import { createNotifier, createQuietNotifier } from '../../../src/model/alerts/notifier.ts';
 import { createMonitor, type MonitorOptions } from '../../../src/model/monitor.ts';
 import { makeSlowPage } from '../causes/views.ts';
 import { makeAlarmErrors } from '../maintenance/member-states.ts';
 import { simulateReboots } from '../maintenance/rolling-reboot.ts';
-import { type MemberPlan, type SamplePlan, sampleCluster, startTimeMs } from '../samples.ts';
 
 type Members = Readonly<Record<string, MemberPlan | 'down' | 'hung' | 'gone'>>;
 

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
+import { type MemberPlan, makePage, type SamplePlan, sampleCluster } from '../../../lab/samples/samples.ts';
 import type { AlertNotification } from '../../../src/model/alerts/notification.ts';
 import { createHeartbeatClock, createNotifier } from '../../../src/model/alerts/notifier.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { Alert } from '../../../src/model/view/finding.ts';
-import { type MemberPlan, makePage, type SamplePlan, sampleCluster } from '../samples.ts';
 
 type Scene = Readonly<Record<string, MemberPlan | 'down' | 'hung' | 'gone'>>;
 const acceptAll = () => true;

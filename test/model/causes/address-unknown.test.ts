@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { type MemberPlan, toMemberId } from '../../../lab/samples/samples.ts';
 import { assessDrains } from '../../../src/model/maintenance/can-drain.ts';
-import { type MemberPlan, toMemberId } from '../samples.ts';
 import { onLocalhost, simulateOneReachable } from './troubles/address-unknown.ts';
 import { listSeriousCauses, makeView, simulateView } from './views.ts';
 

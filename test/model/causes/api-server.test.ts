@@ -1,9 +1,16 @@
 import { describe, expect, test } from 'vitest';
+import {
+  type MemberPlan,
+  makeHostSample,
+  makePage,
+  sampleCluster,
+  startTimeMs,
+  toMemberId,
+} from '../../../lab/samples/samples.ts';
 import { formatStep } from '../../../src/model/core/step.ts';
 import type { ComponentLease } from '../../../src/model/sample/kubernetes-sample.ts';
 import type { CertificateSample, ClusterSample } from '../../../src/model/sample/sample.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
-import { type MemberPlan, makeHostSample, makePage, sampleCluster, startTimeMs, toMemberId } from '../samples.ts';
 import { listSeriousCauses, type MemberPlans, makeView, planAll, simulateSamples } from './views.ts';
 
 const minute = 60_000;

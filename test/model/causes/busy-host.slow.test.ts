@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
+import { makeHostSample, makePage, type Page } from '../../../lab/samples/samples.ts';
 import { formatStep } from '../../../src/model/core/step.ts';
 import type { HostStats } from '../../../src/model/sample/host-sample.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { formatCheckReport } from '../../../src/report/check-text.ts';
-import { makeHostSample, makePage, type Page } from '../samples.ts';
 import {
   makeRttPage,
   makeSlowPage,

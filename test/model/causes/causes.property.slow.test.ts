@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { type MemberPlan, makePage, sampleCluster, toMemberId } from '../../../lab/samples/samples.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { formatCause } from '../../../src/model/view/cause.ts';
-import { type MemberPlan, makePage, sampleCluster, toMemberId } from '../samples.ts';
 import { toStepTexts } from '../steps.ts';
 import { makeSlowPage, makeView } from './views.ts';
 

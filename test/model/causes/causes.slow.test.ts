@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { type MemberPlan, makePage, startTimeMs, toMemberId } from '../../../lab/samples/samples.ts';
 import { causeDefinitions } from '../../../src/model/causes/causes.ts';
 import type { DistributionId } from '../../../src/model/commands/distributions.ts';
 import { checkIds } from '../../../src/model/core/check-id.ts';
@@ -6,7 +7,6 @@ import { findSuggestedAction } from '../../../src/model/core/step.ts';
 import type { StatusSample } from '../../../src/model/sample/sample.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { causeIds } from '../../../src/model/view/cause.ts';
-import { type MemberPlan, makePage, startTimeMs, toMemberId } from '../samples.ts';
 import { toStepTexts } from '../steps.ts';
 import {
   listSeriousCauses,

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import type { SamplePlan } from '../../../lab/samples/samples.ts';
 import type { EndpointSample, OtherCluster } from '../../../src/model/sample/sample.ts';
-import type { SamplePlan } from '../samples.ts';
 import { toStepTexts } from '../steps.ts';
 import { type MemberPlans, simulateView, summarizeCauses } from './views.ts';
 

@@ -1,10 +1,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { sampleCluster } from '../../../lab/samples/samples.ts';
 import { type DistributionId, distributionProfiles } from '../../../src/model/commands/distributions.ts';
 import { formatStep, type Step } from '../../../src/model/core/step.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { lex } from '../../source-lexer.ts';
-import { sampleCluster } from '../samples.ts';
 import { getCommand } from '../steps.ts';
 import { incidents } from './incidents.ts';
 import { replayForDistributions } from './views.ts';

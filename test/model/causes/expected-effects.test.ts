@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { makePage, makeWrites, sampleCluster } from '../../../lab/samples/samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
-import { makePage, makeWrites, sampleCluster } from '../samples.ts';
 import { makeView, planAll, simulateSamples, simulateView } from './views.ts';
 
 /** The first second at which the clients are blamed, if writes stop at second 60 and quorum is lost until `until`. */

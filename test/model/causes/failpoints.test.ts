@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { formatUtcTime, watchSamples } from '../../../lab/samples/watch-recording.ts';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
-import { formatUtcTime, watchSamples } from '../watch-recording.ts';
 
 // Release 0.18 recorded these on three etcd 3.6 members with failpoints, so they have few reads. cp-3 has the fault.
 test.each([

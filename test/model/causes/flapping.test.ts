@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { makeHostSample, makePage, startTimeMs } from '../../../lab/samples/samples.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
-import { makeHostSample, makePage, startTimeMs } from '../samples.ts';
 import { type MemberPlans, simulateView } from './views.ts';
 
 /** True for ten seconds out of every thirty, until second `until`. */

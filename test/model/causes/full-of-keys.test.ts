@@ -1,10 +1,10 @@
 import { execFileSync } from 'node:child_process';
 import { expect, test } from 'vitest';
+import { makePage } from '../../../lab/samples/samples.ts';
 import { createCommands } from '../../../src/model/commands/commands.ts';
 import { formatStep } from '../../../src/model/core/step.ts';
 import type { KeyspaceSample } from '../../../src/model/sample/auto-diagnostics.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
-import { makePage } from '../samples.ts';
 import { makeView, simulateSamples } from './views.ts';
 
 const gibibyte = 2 ** 30;

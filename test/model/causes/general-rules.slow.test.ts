@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
+import { makeHostSample, makePage, startTimeMs, toMemberId } from '../../../lab/samples/samples.ts';
 import { formatStep } from '../../../src/model/core/step.ts';
 import { failureCounters } from '../../../src/model/metrics/failure-counters.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { assessCluster, needsMoreSamples } from '../../../src/model/summary/verdict.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { fixturePages } from '../../collector/metrics/fixture-pages.ts';
-import { makeHostSample, makePage, startTimeMs, toMemberId } from '../samples.ts';
 import {
   defragmenting,
   makeStalledFsyncs,

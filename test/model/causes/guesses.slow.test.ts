@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
+import { isDisruptive } from '../../../lab/oracle/judge.ts';
+import { type MemberPlan, makeHostSample, makePage, startTimeMs, toMemberId } from '../../../lab/samples/samples.ts';
 import { planRescue } from '../../../src/actions/model/rescue.ts';
 import { formatStep } from '../../../src/model/core/step.ts';
 import type { PortState } from '../../../src/model/sample/peer-port-sample.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
-import { isDisruptive } from '../../oracle/judge.ts';
-import { type MemberPlan, makeHostSample, makePage, startTimeMs, toMemberId } from '../samples.ts';
 import { incidents, planFollower, planLeader } from './incidents.ts';
 import { type MemberPlans, makePeersPage, makeView, simulateSamples, simulateView } from './views.ts';
 

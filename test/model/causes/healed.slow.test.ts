@@ -1,15 +1,15 @@
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { incidents } from '../../../scripts/faults/catalogue.ts';
-import { defaultSettleSeconds } from '../../../scripts/faults/fault.ts';
-import { recoveryEndMark } from '../../../scripts/incidents/cause-tracker.ts';
+import { incidents } from '../../../lab/faults/catalogue.ts';
+import { recoveryEndMark } from '../../../lab/faults/cause-tracker.ts';
+import { defaultSettleSeconds } from '../../../lab/faults/fault.ts';
+import { listAboveInfo, type WatchResult, watchSamples } from '../../../lab/samples/watch-recording.ts';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { formatStep } from '../../../src/model/core/step.ts';
 import { assessDrains } from '../../../src/model/maintenance/can-drain.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { formatCause } from '../../../src/model/view/cause.ts';
 import { findUnknownNamesInText } from '../../unknown-names.ts';
-import { listAboveInfo, type WatchResult, watchSamples } from '../watch-recording.ts';
 
 /** The recording must continue this long after recovery, or the test would pass on one that ends too soon. */
 const minQuietSeconds = 15;

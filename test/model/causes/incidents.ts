@@ -1,6 +1,3 @@
-import type { HostStats } from '../../../src/model/sample/host-sample.ts';
-import type { ClusterSample, ErrorKind } from '../../../src/model/sample/sample.ts';
-import type { CauseId } from '../../../src/model/view/cause.ts';
 import {
   type MemberPlan,
   makeHostSample,
@@ -10,7 +7,10 @@ import {
   type SamplePlan,
   startTimeMs,
   toMemberId,
-} from '../samples.ts';
+} from '../../../lab/samples/samples.ts';
+import type { HostStats } from '../../../src/model/sample/host-sample.ts';
+import type { ClusterSample, ErrorKind } from '../../../src/model/sample/sample.ts';
+import type { CauseId } from '../../../src/model/view/cause.ts';
 import { addressUnknown } from './troubles/address-unknown.ts';
 import { endpointsUnlisted } from './troubles/endpoints-unlisted.ts';
 import { generalIncidents } from './troubles/general-rules.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { makePage, type Page, sampleCluster } from '../../../lab/samples/samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
-import { makePage, type Page, sampleCluster } from '../samples.ts';
 import { makeLeasesPage } from './troubles/lease-leak.ts';
 import { listSeriousCauses, makeView, planAll, simulateSamples } from './views.ts';
 

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
+import { type MemberPlan, makeHostSample, makePage, startTimeMs, toMemberId } from '../../../lab/samples/samples.ts';
 import { describeUnloggedReads } from '../../../src/diagnostics/cluster-notes.ts';
 import { formatStep } from '../../../src/model/core/step.ts';
 import type { AutoDiagnostics } from '../../../src/model/sample/auto-diagnostics.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { buildBrief } from '../../../src/report/check/brief.ts';
-import { type MemberPlan, makeHostSample, makePage, startTimeMs, toMemberId } from '../samples.ts';
 import { changeMember } from './troubles/witnesses.ts';
 import { makeView, planAll, simulateSamples } from './views.ts';
 

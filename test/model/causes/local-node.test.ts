@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
+import { startTimeMs, toMemberId } from '../../../lab/samples/samples.ts';
 import { isUnstarted } from '../../../src/model/sample/access.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { assessCluster } from '../../../src/model/summary/verdict.ts';
 import { buildSamples } from '../maintenance/member-states.ts';
-import { startTimeMs, toMemberId } from '../samples.ts';
 import { incidents } from './incidents.ts';
 import { makeView } from './views.ts';
 

@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
+import { makePage, makeSample, makeWrites, startTimeMs, toMemberId } from '../../../lab/samples/samples.ts';
 import { formatStep } from '../../../src/model/core/step.ts';
 import type { AutoDiagnostics } from '../../../src/model/sample/auto-diagnostics.ts';
 import type { LocalNode } from '../../../src/model/sample/sample.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
-import { makePage, makeSample, makeWrites, startTimeMs, toMemberId } from '../samples.ts';
 import { makeCallsPage } from './troubles/requests-refused.ts';
 import { type MemberPlans, makeView, simulateSamples } from './views.ts';
 

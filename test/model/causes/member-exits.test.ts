@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
+import { type MemberPlan, makePage, sampleCluster, startTimeMs, toMemberId } from '../../../lab/samples/samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
-import { type MemberPlan, makePage, sampleCluster, startTimeMs, toMemberId } from '../samples.ts';
 import { toStepTexts } from '../steps.ts';
 import { memberExits, refusingMember, withFreeDisk, withLostPeer } from './troubles/member-down.ts';
 import { listSeriousCauses, makeView, simulateSamples, simulateView } from './views.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
+import { type MemberPlan, makePage, type Page, startTimeMs, toMemberId } from '../../../lab/samples/samples.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { assessCluster } from '../../../src/model/summary/verdict.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { type MemberPlan, makePage, type Page, startTimeMs, toMemberId } from '../samples.ts';
 import { toStepTexts } from '../steps.ts';
 import { withFailingEndpoints } from './troubles/endpoints-unlisted.ts';
 import { unstartedMember } from './troubles/never-started.ts';

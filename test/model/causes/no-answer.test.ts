@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
+import { makeSample } from '../../../lab/samples/samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { EndpointSample, SampleError } from '../../../src/model/sample/sample.ts';
 import { formatStatusLine } from '../../../src/model/summary/status-line.ts';
 import { assessCluster } from '../../../src/model/summary/verdict.ts';
-import { makeSample } from '../samples.ts';
 import { toStepTexts } from '../steps.ts';
 import { listSeriousCauses, type MemberPlans, simulateView, summarizeCauses } from './views.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { makeSample } from '../../../lab/samples/samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
-import { makeSample } from '../samples.ts';
 
 test('a write burst that outlasts the preceding quiet period does not become the baseline', () => {
   const monitor = createMonitor({ windowSeconds: 60 });

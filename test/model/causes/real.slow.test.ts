@@ -1,8 +1,8 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { incidents } from '../../../scripts/faults/catalogue.ts';
-import { createCauseTracker, takeUntilRecovery } from '../../../scripts/incidents/cause-tracker.ts';
+import { incidents } from '../../../lab/faults/catalogue.ts';
+import { createCauseTracker, takeUntilRecovery } from '../../../lab/faults/cause-tracker.ts';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { Cause } from '../../../src/model/view/cause.ts';

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { watchSamples } from '../../../lab/samples/watch-recording.ts';
 import { planRescue } from '../../../src/actions/model/rescue.ts';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { formatStep } from '../../../src/model/core/step.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
-import { watchSamples } from '../watch-recording.ts';
 
 const replay = async (name: string) =>
   (await watchSamples(readSamples(join(import.meta.dirname, `../../fixtures/troubles/${name}.ndjson.gz`)), 'screen'))

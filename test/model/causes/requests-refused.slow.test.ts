@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
+import { makePage, type Page, sampleCluster } from '../../../lab/samples/samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import { getBadge } from '../../../src/model/summary/states.ts';
 import { assessCluster } from '../../../src/model/summary/verdict.ts';
-import { makePage, type Page, sampleCluster } from '../samples.ts';
 import { makeCallsPage } from './troubles/requests-refused.ts';
 import { makeView, simulateSamples } from './views.ts';
 

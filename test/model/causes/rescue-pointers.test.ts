@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
+import { toMemberId } from '../../../lab/samples/samples.ts';
 import { formatStep } from '../../../src/model/core/step.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { StatusSample } from '../../../src/model/sample/sample.ts';
 import { formatBriefReport } from '../../../src/report/check-text.ts';
 import { renderReplayScreen } from '../../ui/replay/replay.ts';
-import { toMemberId } from '../samples.ts';
 import { memberStarting } from './troubles/member-starting.ts';
 import { makePeersPage, makeView, simulateSamples, simulateView } from './views.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import { type MemberPlan, makeSample, sampleCluster, toMemberId } from '../../../lab/samples/samples.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
-import { type MemberPlan, makeSample, sampleCluster, toMemberId } from '../samples.ts';
 import { rollbacks, simulateStoreChange, withStore } from './troubles/rollbacks.ts';
 import { makeView, planAll, simulateSamples } from './views.ts';
 

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { type MemberPlan, makePage, toMemberId } from '../../../lab/samples/samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
-import { type MemberPlan, makePage, toMemberId } from '../samples.ts';
 import { toStepTexts } from '../steps.ts';
 import { refusingMember, withLostPeer } from './troubles/member-down.ts';
 import { makeView, simulateSamples } from './views.ts';

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
+import { type MemberPlan, makeMember, makePage, startTimeMs, toMemberId } from '../../../lab/samples/samples.ts';
 import { addConfiguredMember } from '../../../src/collector/host/configured-member.ts';
 import { formatStep } from '../../../src/model/core/step.ts';
 import type { PeerCertificate, PeerPortSample } from '../../../src/model/sample/peer-port-sample.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
-import { type MemberPlan, makeMember, makePage, startTimeMs, toMemberId } from '../samples.ts';
 import { makePeerPort, makeUnlistedSamples, makeWaitingPort, withPorts } from './troubles/peer-ports.ts';
 import { listSeriousCauses, makePeersPage, makeView, simulateSamples } from './views.ts';
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { makeSample } from '../../../lab/samples/samples.ts';
 import type { TlsErrorCode } from '../../../src/model/sample/sample.ts';
 import { tlsErrorCodes } from '../../../src/model/sample/sample.ts';
-import { makeSample } from '../samples.ts';
 import { makeView } from './views.ts';
 
 function findCauses(...codes: readonly (TlsErrorCode | undefined)[]) {

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
+import { type MemberPlan, makePage } from '../../../lab/samples/samples.ts';
 import { formatStep } from '../../../src/model/core/step.ts';
 import { addUpgradeAdvice } from '../../../src/model/maintenance/upgrade-advice.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { type MemberPlan, makePage } from '../samples.ts';
 import { toStepTexts } from '../steps.ts';
 import { type MemberPlans, simulateView } from './views.ts';
 

@@ -1,7 +1,3 @@
-import { createMonitor, type MonitorOptions } from '../../../src/model/monitor.ts';
-import type { ClusterSample } from '../../../src/model/sample/sample.ts';
-import type { Cause } from '../../../src/model/view/cause.ts';
-import type { ClusterView } from '../../../src/model/view/view.ts';
 import {
   countRoundTrips,
   type MemberPlan,
@@ -10,7 +6,11 @@ import {
   type SamplePlan,
   sampleCluster,
   toMemberId,
-} from '../samples.ts';
+} from '../../../lab/samples/samples.ts';
+import { createMonitor, type MonitorOptions } from '../../../src/model/monitor.ts';
+import type { ClusterSample } from '../../../src/model/sample/sample.ts';
+import type { Cause } from '../../../src/model/view/cause.ts';
+import type { ClusterView } from '../../../src/model/view/view.ts';
 
 /** Returns, for a given second, how the members differ from three healthy ones. */
 export type MemberPlans = (seconds: number) => Readonly<Record<string, MemberPlan | 'down' | 'hung' | 'gone'>>;

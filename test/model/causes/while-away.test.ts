@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { makePage, toMemberId } from '../samples.ts';
+import { makePage, toMemberId } from '../../../lab/samples/samples.ts';
 import { toStepTexts } from '../steps.ts';
 import { type MemberPlans, simulateView } from './views.ts';
 

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
+import { type MemberPlan, makeHostSample, makePage, startTimeMs, toMemberId } from '../../../lab/samples/samples.ts';
 import { formatStep } from '../../../src/model/core/step.ts';
 import type { EtcdProcess } from '../../../src/model/sample/host-sample.ts';
 import type { ClusterSample, ErrorCode } from '../../../src/model/sample/sample.ts';
 import { assessCluster } from '../../../src/model/summary/verdict.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { type MemberPlan, makeHostSample, makePage, startTimeMs, toMemberId } from '../samples.ts';
 import { changeMember, simulateMemberlessNode, simulateUnresolvedNames } from './troubles/witnesses.ts';
 import { makePeersPage, makeView, planAll, replayForDistributions, simulateSamples, simulateView } from './views.ts';
 

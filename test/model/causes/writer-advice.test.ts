@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import { makeWrites } from '../../../lab/samples/samples.ts';
 import type { WriterSample } from '../../../src/model/sample/writes-sample.ts';
 import type { CauseId } from '../../../src/model/view/cause.ts';
-import { makeWrites } from '../samples.ts';
 import { toStepTexts } from '../steps.ts';
 import { incidents } from './incidents.ts';
 import { makeView } from './views.ts';

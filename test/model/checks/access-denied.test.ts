@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { type MemberPlan, makePage, makeSample, sampleCluster, toMemberId } from '../../../lab/samples/samples.ts';
 import { assessDrains, getDrainExitCode } from '../../../src/model/maintenance/can-drain.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import { explainDenial } from '../../../src/model/sample/connection-errors.ts';
@@ -8,7 +9,6 @@ import { formatStatusLine } from '../../../src/model/summary/status-line.ts';
 import { assessCluster } from '../../../src/model/summary/verdict.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { simulateView } from '../causes/views.ts';
-import { type MemberPlan, makePage, makeSample, sampleCluster, toMemberId } from '../samples.ts';
 
 /** A member on which etcd denies our user all access. */
 const denied: MemberPlan = { status: false, page: false, error: 'auth' };

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
+import { sampleCluster, toMemberId } from '../../../lab/samples/samples.ts';
 import { createAlertFilter } from '../../../src/daemon/peers/reporting-daemon.ts';
 import type { CheckThresholds } from '../../../src/model/metrics/thresholds.ts';
 import type { BackupSample, ServerRecords } from '../../../src/model/sample/backup-sample.ts';
 import { listCheckResults } from '../../../src/report/check-results.ts';
-import { sampleCluster, toMemberId } from '../samples.ts';
 import { evaluateSamples } from './check-findings.ts';
 
 const getTimeHoursAgo = (hours: number) => sampleCluster(0, {}).at - hours * 3_600_000;

@@ -1,9 +1,9 @@
+import { sampleCluster } from '../../../lab/samples/samples.ts';
 import type { CheckId } from '../../../src/model/core/check-id.ts';
 import type { Thresholds } from '../../../src/model/metrics/thresholds.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import type { Finding, UnmeasuredCheck } from '../../../src/model/view/finding.ts';
-import { sampleCluster } from '../samples.ts';
 
 /** Returns the view after the last sample, with optional custom thresholds. */
 export function evaluateSamples(samples: readonly ClusterSample[], thresholds?: Thresholds) {

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
+import { type MemberPlan, makePage, type Page, sampleCluster, startTimeMs } from '../../../lab/samples/samples.ts';
 import type { CheckId } from '../../../src/model/core/check-id.ts';
 import type { Thresholds } from '../../../src/model/metrics/thresholds.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import type { Finding } from '../../../src/model/view/finding.ts';
-import { type MemberPlan, makePage, type Page, sampleCluster, startTimeMs } from '../samples.ts';
 
 const collectFindings = (
   check: CheckId,

@@ -1,4 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { makePage, type Page, startTimeMs } from '../../../lab/samples/samples.ts';
+import { watchSamples } from '../../../lab/samples/watch-recording.ts';
 import { parseConfig } from '../../../src/cli/options/parse-config.ts';
 import { readThresholds } from '../../../src/cli/options/thresholds.ts';
 import { lowerThresholdChecks, thresholdChecks } from '../../../src/model/checks/checks.ts';
@@ -9,8 +11,6 @@ import { buildCheckReport } from '../../../src/report/check-json.ts';
 import { formatCheckReport } from '../../../src/report/check-text.ts';
 import { formatCsv } from '../../../src/report/csv.ts';
 import { planAll, simulateSamples } from '../causes/views.ts';
-import { makePage, type Page, startTimeMs } from '../samples.ts';
-import { watchSamples } from '../watch-recording.ts';
 import { evaluateSamples, sampleEvery } from './check-findings.ts';
 
 const parseThresholds = (yaml: string) => readThresholds({}, parseConfig(yaml, 'c.yaml'));

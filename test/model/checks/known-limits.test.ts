@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { makePage, sampleCluster } from '../samples.ts';
+import { makePage, sampleCluster } from '../../../lab/samples/samples.ts';
 import { listFindingsFor } from './check-findings.ts';
 
 const formatFindings = (check: 'large-quota' | 'many-watchers', family: string, value: number) =>

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
+import { makePage, toMemberId } from '../../../lab/samples/samples.ts';
 import type { Thresholds } from '../../../src/model/metrics/thresholds.ts';
-
-import { makePage, toMemberId } from '../samples.ts';
 import { listFindingsFor, listUnmeasuredFor, sampleEvery } from './check-findings.ts';
 
 const family = 'etcd_server_leader_changes_seen_total';

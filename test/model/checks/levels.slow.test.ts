@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import { makePage, type Page, type sampleCluster, toMemberId } from '../../../lab/samples/samples.ts';
 import type { CheckId } from '../../../src/model/core/check-id.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
-import { makePage, type Page, type sampleCluster, toMemberId } from '../samples.ts';
 import { evaluateSamples, listFindingsFor, listUnmeasuredFor, sampleEvery } from './check-findings.ts';
 
 const planCounterGrowth = (family: string, perSecond: number) => (at: number) => ({

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { makePage, makeSample, toMemberId } from '../../../lab/samples/samples.ts';
 import { makePeersPage, makeView, simulateSamples } from '../causes/views.ts';
-import { makePage, makeSample, toMemberId } from '../samples.ts';
 
 describe('with only the metrics page of one member', () => {
   const c = toMemberId('c');

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { type MemberPlan, makePage, sampleCluster, toMemberId } from '../samples.ts';
+import { type MemberPlan, makePage, sampleCluster, toMemberId } from '../../../lab/samples/samples.ts';
 import { listFindingsFor, listUnmeasuredFor, sampleEvery } from './check-findings.ts';
 
 const makeExtraMembers = (names: string): Record<string, MemberPlan> =>

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { makePage, type Page, sampleCluster, toMemberId } from '../samples.ts';
+import { makePage, type Page, sampleCluster, toMemberId } from '../../../lab/samples/samples.ts';
 import { listFindingsFor, listUnmeasuredFor, sampleEvery } from './check-findings.ts';
 
 const makeActivePeersPage = (of: Readonly<Record<string, number>>): Page =>

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import { type MemberPlan, makePage, sampleCluster, startTimeMs } from '../../../lab/samples/samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
-import { type MemberPlan, makePage, sampleCluster, startTimeMs } from '../samples.ts';
 import { evaluateSamples, listFindingsFor, listUnmeasuredFor, sampleEvery } from './check-findings.ts';
 
 describe('linearizable-read', () => {

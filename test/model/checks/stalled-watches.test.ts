@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
+import { makePage } from '../../../lab/samples/samples.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { listUnconfirmed } from '../../../src/model/summary/unconfirmed.ts';
 import { simulateView } from '../causes/views.ts';
-import { makePage } from '../samples.ts';
 
 const simulateWatchers = (seconds: number, countSlow: (at: number) => number, options = {}) =>
   simulateView(

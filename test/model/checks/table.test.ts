@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
+import { sampleCluster } from '../../../lab/samples/samples.ts';
 import { checks } from '../../../src/model/checks/checks.ts';
 import { type CheckId, checkIds } from '../../../src/model/core/check-id.ts';
 import { ruleSets } from '../../../src/model/rules/rule-sets.ts';
-import { sampleCluster } from '../samples.ts';
 import { evaluateSamples, sampleEvery } from './check-findings.ts';
 
 /** Checks that need only Status, the member list or the history of responses. */

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
+import { makePage, sampleCluster } from '../../../lab/samples/samples.ts';
 import { checks } from '../../../src/model/checks/checks.ts';
 import type { CheckId } from '../../../src/model/core/check-id.ts';
 import { metricRegistry } from '../../../src/model/metrics/registry.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
-import { makePage, sampleCluster } from '../samples.ts';
 
 const apiOnlyChecks: readonly CheckId[] = [
   'alarm-nospace',

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { type MemberPlan, makePage, sampleCluster, startTimeMs } from '../../../lab/samples/samples.ts';
 import { findAdvisories } from '../../../src/model/releases/advisories.ts';
-import { type MemberPlan, makePage, sampleCluster, startTimeMs } from '../samples.ts';
 import { listFindingsFor, listUnmeasuredFor, sampleEvery } from './check-findings.ts';
 
 const mib = 1024 * 1024;

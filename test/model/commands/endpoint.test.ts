@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
+import { sampleCluster } from '../../../lab/samples/samples.ts';
 import { getPeerHost } from '../../../src/model/commands/endpoint.ts';
 import { parseUrlPort } from '../../../src/util/address.ts';
 import { evaluateSamples } from '../checks/check-findings.ts';
-import { sampleCluster } from '../samples.ts';
 
 test.each([
   ['https://10.0.0.11:12379', '12379'],

@@ -2,6 +2,14 @@
 
 import { execFileSync } from 'node:child_process';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { startCluster } from '../../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../../lab/cluster/lab-cluster.ts';
+import { waitForLeader } from '../../../lab/cluster/leadership.ts';
+import { addLearner, removeMember } from '../../../lab/cluster/membership.ts';
+import { installPrograms } from '../../../lab/hosts/install-programs.ts';
+import { runShellLine } from '../../../lab/hosts/run-shell-line.ts';
+import type { ProcessResult } from '../../../lab/program/program.ts';
+import { eventually } from '../../../lab/wait.ts';
 import { planConnection } from '../../../src/cli/options/connection-plan.ts';
 import { readSettings } from '../../../src/cli/options/read-settings.ts';
 import { connectionKeys } from '../../../src/cli/options/settings.ts';
@@ -9,15 +17,7 @@ import { type ConnectionSettings, etcdctlCommands, insertExportsStep } from '../
 import { toShortStep } from '../../../src/model/core/step.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { type CauseId, causeIds } from '../../../src/model/view/cause.ts';
-import type { ProcessResult } from '../../cli/program.ts';
-import { startCluster } from '../../lab/cluster.ts';
-import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { waitForLeader } from '../../lab/leadership.ts';
-import { addLearner, removeMember } from '../../lab/membership.ts';
-import { eventually } from '../../lab/wait.ts';
-import { installPrograms } from '../../scenarios/install-programs.ts';
 import { retargetSamples } from '../../scenarios/retarget-samples.ts';
-import { runShellLine } from '../../scenarios/run-shell-line.ts';
 import { runWithShortTimings } from '../../scenarios/with-short-timings.ts';
 import { incidents } from '../causes/incidents.ts';
 import { makeView } from '../causes/views.ts';

@@ -2,24 +2,24 @@
 
 import { basename, delimiter, dirname } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { fillQuota } from '../../../lab/clients/quota.ts';
+import { enableAuth } from '../../../lab/cluster/auth.ts';
+import { startCluster } from '../../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../../lab/cluster/lab-cluster.ts';
+import { pickFollower, waitForLeader } from '../../../lab/cluster/leadership.ts';
+import type { LabMember } from '../../../lab/cluster/member.ts';
+import { addLearner, killRemovedMember } from '../../../lab/cluster/membership.ts';
+import { installPrograms } from '../../../lab/hosts/install-programs.ts';
+import { runShellLine } from '../../../lab/hosts/run-shell-line.ts';
+import { type ProcessResult, runProgram } from '../../../lab/program/program.ts';
+import { resolveEtcdBinary } from '../../../lab/servers/binaries.ts';
+import { openTerminal } from '../../../lab/terminal/terminal.ts';
+import { eventually } from '../../../lab/wait.ts';
 import { createCommands } from '../../../src/model/commands/commands.ts';
 import type { DistributionId } from '../../../src/model/commands/distributions.ts';
 import type { EtcdctlCommand } from '../../../src/model/commands/etcdctl.ts';
 import type { MemberView } from '../../../src/model/view/view.ts';
-import { type ProcessResult, runProgram } from '../../cli/program.ts';
-import { enableAuth } from '../../lab/auth.ts';
-import { resolveEtcdBinary } from '../../lab/binaries.ts';
-import { startCluster } from '../../lab/cluster.ts';
-import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { pickFollower, waitForLeader } from '../../lab/leadership.ts';
-import type { LabMember } from '../../lab/member.ts';
-import { addLearner, killRemovedMember } from '../../lab/membership.ts';
-import { fillQuota } from '../../lab/quota.ts';
-import { eventually } from '../../lab/wait.ts';
-import { installPrograms } from '../../scenarios/install-programs.ts';
-import { runShellLine } from '../../scenarios/run-shell-line.ts';
 import { runWithShortTimings } from '../../scenarios/with-short-timings.ts';
-import { openTerminal } from '../../terminal/terminal.ts';
 
 runWithShortTimings();
 

@@ -1,10 +1,10 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { makePage, toMemberId } from '../../../lab/samples/samples.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { formatMemberTable } from '../../../src/report/table.ts';
 import { simulateView } from '../causes/views.ts';
 import { getDrainAnswers } from '../maintenance/member-states.ts';
-import { makePage, toMemberId } from '../samples.ts';
 
 /** The cluster commits `perSecond` entries, and c has applied those that were committed by `getAppliedSecond`. */
 function simulateApply(seconds: number, getAppliedSecond: (at: number) => number, perSecond = 1) {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import { type MemberPlan, makePage, sampleCluster, startTimeMs, toMemberId } from '../../../lab/samples/samples.ts';
 import { findLastRestart, listEpisodes } from '../../../src/model/history/episodes/episodes.ts';
 import { createHistory } from '../../../src/model/history/history.ts';
-import { type MemberPlan, makePage, sampleCluster, startTimeMs, toMemberId } from '../samples.ts';
 
 /** The runs of member c, each with its version. Samples are two seconds apart. */
 function listRuns(plans: readonly (MemberPlan | 'down')[]): string[] {

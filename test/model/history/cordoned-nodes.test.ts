@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { makeSample, makeWrites, startTimeMs } from '../../../lab/samples/samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { NodeSample } from '../../../src/model/sample/writes-sample.ts';
-import { makeSample, makeWrites, startTimeMs } from '../samples.ts';
 
 const makeCordonedNode = (name: string, cordonedAt?: number): NodeSample => ({ name, state: 'cordoned', cordonedAt });
 const makeOpenNode = (name: string): NodeSample => ({ name, state: 'open' });

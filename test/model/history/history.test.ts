@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
+import { makeSample, sampleCluster, startTimeMs } from '../../../lab/samples/samples.ts';
 import { createHistory } from '../../../src/model/history/history.ts';
 import { isGapBetween } from '../../../src/model/history/store/elapsed-time.ts';
 import { createShape } from '../../../src/model/sample/metric-set.ts';
-import { makeSample, sampleCluster, startTimeMs } from '../samples.ts';
 
 describe('history', () => {
   test('is empty at first', () => {

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { type Buckets, makeMetricSet, type Page } from '../../../lab/samples/samples.ts';
 import { computeBucketIncrease, computeIncrease } from '../../../src/model/history/increase.ts';
-import { type Buckets, makeMetricSet, type Page } from '../samples.ts';
 
 const makeMetricPair = (from: Page, to: Page, restarted = false) => ({
   from: makeMetricSet(from),

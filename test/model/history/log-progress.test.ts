@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import { makePage, sampleCluster, startTimeMs } from '../../../lab/samples/samples.ts';
 import { createCommitStallDetector } from '../../../src/model/history/commit-stall.ts';
 import { simulateView } from '../causes/views.ts';
-import { makePage, sampleCluster, startTimeMs } from '../samples.ts';
 
 describe('a commit stall on the leader', () => {
   /** For each one-second sample, the second at which the commit stall began, or undefined if there is no stall. */

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import { type MemberPlan, sampleCluster, toMemberId } from '../../../lab/samples/samples.ts';
 import { createHistory } from '../../../src/model/history/history.ts';
 import type { Moment } from '../../../src/model/history/moment.ts';
-import { type MemberPlan, sampleCluster, toMemberId } from '../samples.ts';
 
 /** The moments of samples at these seconds. The history keeps only the newest `most` samples. */
 function makeMoments(seconds: readonly number[], most = 1000, c: (at: number) => MemberPlan | 'down' = () => ({})) {

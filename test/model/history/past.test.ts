@@ -1,5 +1,7 @@
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { replayOpening } from '../../../lab/oracle/late-opening.ts';
+import { makePage, makeWrites, type Page, startTimeMs, toMemberId } from '../../../lab/samples/samples.ts';
 import { createNotifier } from '../../../src/model/alerts/notifier.ts';
 import { createMonitor, screenOptions } from '../../../src/model/monitor.ts';
 import type { LogEvent, PastSample, WalEvent, WalTick } from '../../../src/model/sample/past-sample.ts';
@@ -9,9 +11,7 @@ import { assessCluster } from '../../../src/model/summary/verdict.ts';
 import { createPeriod } from '../../../src/model/timeline/period/period.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { summarizePeriod } from '../../../src/report/period/summary.ts';
-import { replayOpening } from '../../oracle/late-opening.ts';
 import { type MemberPlans, simulateSamples } from '../causes/views.ts';
-import { makePage, makeWrites, type Page, startTimeMs, toMemberId } from '../samples.ts';
 
 const ago = (seconds: number) => startTimeMs - seconds * 1000;
 const [a, b, c] = ['a', 'b', 'c'].map(toMemberId);

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { makePage, sampleCluster, toMemberId } from '../../../lab/samples/samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample, StatusSample } from '../../../src/model/sample/sample.ts';
 import { createPeriod } from '../../../src/model/timeline/period/period.ts';
-import { makePage, sampleCluster, toMemberId } from '../samples.ts';
 
 type State = { term: number; index: number; revision: number; keys: number; leader: string };
 

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
+import { makeMember, makePage, sampleCluster, toMemberId } from '../../../lab/samples/samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { MemberSample } from '../../../src/model/sample/sample.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { makeMember, makePage, sampleCluster, toMemberId } from '../samples.ts';
 
 const errors = {
   late: { kind: 'address', text: 'the port-forward does not respond' },

@@ -1,5 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { type MemberPlan, makePage, sampleCluster, toMemberId } from '../../../lab/samples/samples.ts';
+import { listAboveInfo, watchSamples } from '../../../lab/samples/watch-recording.ts';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { createWitnessTracker } from '../../../src/model/history/witness-tracker.ts';
 import { listDrains } from '../../../src/model/maintenance/can-drain.ts';
@@ -9,8 +11,6 @@ import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { defaultLayout, faults, watchPrivateLayout } from '../private-layout.ts';
-import { type MemberPlan, makePage, sampleCluster, toMemberId } from '../samples.ts';
-import { listAboveInfo, watchSamples } from '../watch-recording.ts';
 
 const anyLayout = fc.record({
   size: fc.constantFrom(3 as const, 5 as const, 7 as const),

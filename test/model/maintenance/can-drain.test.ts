@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { makePage, makeSample, startTimeMs, toMemberId } from '../../../lab/samples/samples.ts';
 import {
   assessDrains,
   getDrainExitCode,
@@ -8,7 +9,6 @@ import {
 import type { StatusSample } from '../../../src/model/sample/sample.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { makePeersPage, makeSlowPage, makeView, simulateView } from '../causes/views.ts';
-import { makePage, makeSample, startTimeMs, toMemberId } from '../samples.ts';
 import { toStepTexts } from '../steps.ts';
 import { getDrainAnswers } from './member-states.ts';
 

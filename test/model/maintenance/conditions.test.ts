@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { startTimeMs, toMemberId } from '../../../lab/samples/samples.ts';
 import { type IgnorableReason, ignorableReasons } from '../../../src/model/core/option-values.ts';
 import { assessDrains } from '../../../src/model/maintenance/can-drain.ts';
 import type { ConditionId } from '../../../src/model/maintenance/drain-conditions.ts';
@@ -7,7 +8,6 @@ import type { ClusterSample, MemberSample } from '../../../src/model/sample/samp
 import { formatDrainAnswers } from '../../../src/report/can-drain-text.ts';
 import { toGateJson } from '../../../src/report/check-json.ts';
 import { makeSlowPage, makeView } from '../causes/views.ts';
-import { startTimeMs, toMemberId } from '../samples.ts';
 import { buildSamples, type Cluster, type MemberState, makeAlarmErrors, memberStates } from './member-states.ts';
 
 type Edit = (sample: ClusterSample) => ClusterSample;

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import type { MemberPlan } from '../../../lab/samples/samples.ts';
+import { makeLatestView } from '../../../lab/samples/views.ts';
 import { planDefrag } from '../../../src/model/maintenance/defrag-plan.ts';
-import type { MemberPlan } from '../samples.ts';
-import { makeLatestView } from '../views.ts';
 
 const MiB = 1024 * 1024;
 const makeSizedMember = (size: number, inUse: number, quota = 2048): MemberPlan => ({

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
+import { type MemberPlan, makePage, startTimeMs, toMemberId } from '../../../lab/samples/samples.ts';
 import { assessDrains, getDrainExitCode, summarizeSafeToStop } from '../../../src/model/maintenance/can-drain.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { makeView } from '../causes/views.ts';
-import { type MemberPlan, makePage, startTimeMs, toMemberId } from '../samples.ts';
 import {
   buildSample,
   buildSamples,

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
+import { startTimeMs, toMemberId } from '../../../lab/samples/samples.ts';
 import { checkChange } from '../../../src/actions/model/preconditions.ts';
 import { assessDrains } from '../../../src/model/maintenance/can-drain.ts';
 import { assessUpgrade } from '../../../src/model/maintenance/upgrade/gate.ts';
 import type { ClusterView, MemberView } from '../../../src/model/view/view.ts';
-import { startTimeMs, toMemberId } from '../samples.ts';
 import { buildView, fiveMembers, makeAlarmErrors } from './member-states.ts';
 
 const healthy = buildView({});

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { watchSamples } from '../../../lab/samples/watch-recording.ts';
 import { assessDrains } from '../../../src/model/maintenance/can-drain.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
-import { watchSamples } from '../watch-recording.ts';
 import { type RebootSchedule, simulateReboots } from './rolling-reboot.ts';
 
 test('in any step order, GO and drain approval require all other voters up and uncordoned', async () => {

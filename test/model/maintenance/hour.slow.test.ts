@@ -1,4 +1,6 @@
 import { beforeAll, describe, expect, test } from 'vitest';
+import { makePage, sampleCluster } from '../../../lab/samples/samples.ts';
+import { formatUtcTime, watchSamples } from '../../../lab/samples/watch-recording.ts';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { assessDrains, summarizeSafeToStop } from '../../../src/model/maintenance/can-drain.ts';
 import { pickSuccessor } from '../../../src/model/maintenance/successor.ts';
@@ -8,9 +10,7 @@ import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { assessCluster } from '../../../src/model/summary/verdict.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { makeView } from '../causes/views.ts';
-import { makePage, sampleCluster } from '../samples.ts';
 import { listTimeline } from '../timeline/replay-timeline.ts';
-import { formatUtcTime, watchSamples } from '../watch-recording.ts';
 import {
   type RebootSchedule,
   type RebootSchedules,

@@ -1,11 +1,11 @@
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { removeMetrics } from '../../../lab/oracle/reduce-evidence.ts';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
-import { removeMetrics } from '../../oracle/reduce-evidence.ts';
 import { type RebootSchedule, simulateReboots, toWallMs } from './rolling-reboot.ts';
 
 function listScreens(samples: readonly ClusterSample[]) {

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { makePage, makeWrites, startTimeMs, toMemberId } from '../../../lab/samples/samples.ts';
 import { decodeLock, encodeLock } from '../../../src/collector/transport/lock-key.ts';
 import { formatStep } from '../../../src/model/core/step.ts';
 import { assessDrains, summarizeSafeToStop } from '../../../src/model/maintenance/can-drain.ts';
@@ -7,7 +8,6 @@ import type { MaintenanceLock } from '../../../src/model/sample/lock-sample.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { type MemberPlans, makeView, simulateSamples, simulateView } from '../causes/views.ts';
-import { makePage, makeWrites, startTimeMs, toMemberId } from '../samples.ts';
 
 const since = startTimeMs + 5000;
 const defrag: MaintenanceLock = { action: 'defrag', by: 'cp-2', since };

@@ -1,9 +1,17 @@
+import {
+  type MemberPlan,
+  makePage,
+  makeSample,
+  type Page,
+  startTimeMs,
+  toMemberId,
+  withRead,
+} from '../../../lab/samples/samples.ts';
 import { assessDrains } from '../../../src/model/maintenance/can-drain.ts';
 import type { MonitorOptions } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { makeSlowPage, makeView } from '../causes/views.ts';
-import { type MemberPlan, makePage, makeSample, type Page, startTimeMs, toMemberId, withRead } from '../samples.ts';
 
 /** The `errors` of a Status response while the member has raised an alarm. */
 export const makeAlarmErrors = (name: string, type: 'NOSPACE' | 'CORRUPT'): string[] => [

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
+import { removeMetrics } from '../../../lab/oracle/reduce-evidence.ts';
+import { makeHostSample, sampleCluster, toMemberId } from '../../../lab/samples/samples.ts';
 import { assessDrains, summarizeSafeToStop } from '../../../src/model/maintenance/can-drain.ts';
 import { createMonitor, screenOptions } from '../../../src/model/monitor.ts';
 import type { ClusterSample, ErrorCode, MemberSample } from '../../../src/model/sample/sample.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
-import { removeMetrics } from '../../oracle/reduce-evidence.ts';
-import { makeHostSample, sampleCluster, toMemberId } from '../samples.ts';
 import { type RebootSchedules, simulateReboots, toWallMs } from './rolling-reboot.ts';
 
 /** The second of each node's last renewal. A node that is not listed has no such lease. */

@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
+import { withRead } from '../../../lab/samples/samples.ts';
+import { formatUtcTime, watchSamples } from '../../../lab/samples/watch-recording.ts';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { assessDrains } from '../../../src/model/maintenance/can-drain.ts';
 import { pickSuccessor } from '../../../src/model/maintenance/successor.ts';
 import type { Thresholds } from '../../../src/model/metrics/thresholds.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { withRead } from '../samples.ts';
-import { formatUtcTime, watchSamples } from '../watch-recording.ts';
 import { listDrainable } from './member-states.ts';
 
 const replay = async (name: string, thresholds?: Thresholds) =>

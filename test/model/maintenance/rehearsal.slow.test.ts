@@ -1,4 +1,6 @@
 import { beforeAll, describe, expect, test } from 'vitest';
+import { removeMemberList, startLater } from '../../../lab/oracle/reduce-evidence.ts';
+import { formatUtcTime, watchSamples } from '../../../lab/samples/watch-recording.ts';
 import { parseConfig } from '../../../src/cli/options/parse-config.ts';
 import { readThresholds } from '../../../src/cli/options/thresholds.ts';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
@@ -11,8 +13,6 @@ import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { createPeriod } from '../../../src/model/timeline/period/period.ts';
 import { summarizePeriod } from '../../../src/report/period/summary.ts';
 import { getOnlyObject, parseObjects, readText } from '../../manifests/objects.ts';
-import { removeMemberList, startLater } from '../../oracle/reduce-evidence.ts';
-import { formatUtcTime, watchSamples } from '../watch-recording.ts';
 
 // Two maintenance windows on kubeadm with real kubelets, RKE2's listen addresses, simulated production disks and
 // manifests/etcdoc.yaml. The first upgrades etcd 3.5.16 to 3.5.30 and reboots cp-2, cp-3 and cp-1. In the second, cp-2

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
+import { startTimeMs } from '../../../lab/samples/samples.ts';
 import { assessDrains } from '../../../src/model/maintenance/can-drain.ts';
 import type { MonitorOptions } from '../../../src/model/monitor.ts';
 import type { CaFile, HostSample, StartFiles, VolatileData } from '../../../src/model/sample/host-sample.ts';
 import type { PeerCertificate, PeerTlsSample } from '../../../src/model/sample/peer-port-sample.ts';
 import type { MemberSample } from '../../../src/model/sample/sample.ts';
 import { makeView } from '../causes/views.ts';
-import { startTimeMs } from '../samples.ts';
 import { buildSamples, type Cluster } from './member-states.ts';
 
 type Changes = Readonly<Record<string, Partial<MemberSample>>>;

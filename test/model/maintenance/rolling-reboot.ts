@@ -1,6 +1,13 @@
+import {
+  type MemberPlan,
+  makePage,
+  makeSample,
+  startTimeMs,
+  toMemberId,
+  withRead,
+} from '../../../lab/samples/samples.ts';
 import type { MemberNode } from '../../../src/model/sample/kubernetes-sample.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
-import { type MemberPlan, makePage, makeSample, startTimeMs, toMemberId, withRead } from '../samples.ts';
 
 /**
  * The second at which a node reaches each step of a reboot. An omitted step never happens. With `drained`, the samples

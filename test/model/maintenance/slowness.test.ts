@@ -1,10 +1,17 @@
 import { expect, test } from 'vitest';
+import {
+  type MemberPlan,
+  makePage,
+  type Page,
+  sampleCluster,
+  startTimeMs,
+  toMemberId,
+} from '../../../lab/samples/samples.ts';
 import { assessDrains } from '../../../src/model/maintenance/can-drain.ts';
 import { roundTripFamily } from '../../../src/model/metrics/first-round-trip.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { type MemberPlan, makePage, type Page, sampleCluster, startTimeMs, toMemberId } from '../samples.ts';
 
 type Plan = (second: number) => Record<string, MemberPlan>;
 

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
+import { type MemberPlan, makePage, startTimeMs } from '../../../lab/samples/samples.ts';
 import { deriveMaintenanceStage } from '../../../src/model/maintenance/stage.ts';
 import { listPastReboots } from '../../../src/model/view/nodes/reboots.ts';
 import { simulateView } from '../causes/views.ts';
-import { type MemberPlan, makePage, startTimeMs } from '../samples.ts';
 
 type Scenario = {
   readonly podsLeft: number;

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { makePage, sampleCluster } from '../../../lab/samples/samples.ts';
 import type { DistributionId } from '../../../src/model/commands/distributions.ts';
 import { addUpgradeAdvice, summarizeKnownBugs } from '../../../src/model/maintenance/upgrade-advice.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
@@ -9,7 +10,6 @@ import { assessCluster } from '../../../src/model/summary/verdict.ts';
 import type { Finding } from '../../../src/model/view/finding.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { everyRelease } from '../releases.ts';
-import { makePage, sampleCluster } from '../samples.ts';
 
 function makeVersionsView(...versions: readonly string[]): ClusterView {
   const members = versions.map((version, at) => ['abc'[at] ?? '', { status: { version }, page: makePage(0) }]);

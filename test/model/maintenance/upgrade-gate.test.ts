@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { makePage, type Page, sampleCluster, toMemberId } from '../../../lab/samples/samples.ts';
 import { readFlags } from '../../../src/collector/discovery/command-line.ts';
 import { listRejectedValues } from '../../../src/inspect/upgrade/collect-evidence.ts';
 import type { DistributionId } from '../../../src/model/commands/distributions.ts';
@@ -8,7 +9,6 @@ import { createMonitor } from '../../../src/model/monitor.ts';
 import { pickVersionedFlags } from '../../../src/model/releases/etcd-flags.ts';
 import type { SettingKind } from '../../../src/model/sample/next-start.ts';
 import type { StatusSample } from '../../../src/model/sample/sample.ts';
-import { makePage, type Page, sampleCluster, toMemberId } from '../samples.ts';
 
 /** Member a is local. By default the cluster is healthy, has no v2 data, and all settings were read. */
 type Case = {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
+import { makeSample, type Page, startTimeMs, toMemberId } from '../../../lab/samples/samples.ts';
 import { readHistogramWindow } from '../../../src/model/metrics/distributions.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
-import { makeSample, type Page, startTimeMs, toMemberId } from '../samples.ts';
 
 const family = 'etcd_disk_wal_fsync_duration_seconds';
 /** Between the second and the third sample. */

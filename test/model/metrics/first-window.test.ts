@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
+import { type Buckets, makePage, startTimeMs, toMemberId } from '../../../lab/samples/samples.ts';
 import { screenOptions } from '../../../src/model/monitor.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { type MemberPlans, planAll, simulateView } from '../causes/views.ts';
-import { type Buckets, makePage, startTimeMs, toMemberId } from '../samples.ts';
 
 function readLine(seconds: number, plans: MemberPlans): string {
   const { badge, headline } = getDiagnosis(simulateView(seconds, plans, undefined, screenOptions));

@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { recoveryEndMark } from '../../../scripts/incidents/cause-tracker.ts';
+import { recoveryEndMark } from '../../../lab/faults/cause-tracker.ts';
+import { makePage, toMemberId } from '../../../lab/samples/samples.ts';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { createHistory } from '../../../src/model/history/history.ts';
 import { isRoundTripOutdated } from '../../../src/model/metrics/evaluate-round-trip.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { sampleEvery } from '../checks/check-findings.ts';
-import { makePage, toMemberId } from '../samples.ts';
 
 /** The member pairs, as "from>to", whose RTT is stale after these samples. */
 function listStalePairs(samples: readonly ClusterSample[]): string[] {

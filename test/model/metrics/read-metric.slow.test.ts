@@ -1,7 +1,4 @@
 import { describe, expect, test } from 'vitest';
-import type { MetricId } from '../../../src/model/metrics/registry.ts';
-import { createMonitor } from '../../../src/model/monitor.ts';
-import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import {
   type MemberPlan,
   makePage,
@@ -10,7 +7,10 @@ import {
   sampleCluster,
   startTimeMs,
   toMemberId,
-} from '../samples.ts';
+} from '../../../lab/samples/samples.ts';
+import type { MetricId } from '../../../src/model/metrics/registry.ts';
+import { createMonitor } from '../../../src/model/monitor.ts';
+import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 
 const buildView = (samples: readonly ClusterSample[], windowSeconds = 60) => {
   const monitor = createMonitor({ windowSeconds });

@@ -1,8 +1,15 @@
 import { describe, expect, test } from 'vitest';
+import {
+  type MemberPlan,
+  makePage,
+  type Page,
+  sampleCluster,
+  startTimeMs,
+  toMemberId,
+} from '../../../lab/samples/samples.ts';
 import { readHistogramWindow } from '../../../src/model/metrics/distributions.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { type MemberPlan, makePage, type Page, sampleCluster, startTimeMs, toMemberId } from '../samples.ts';
 
 const relay = { from: 'http://127.0.0.1:2381/metrics', everySeconds: 15 };
 

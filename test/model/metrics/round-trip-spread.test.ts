@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { sampleCluster, toMemberId } from '../../../lab/samples/samples.ts';
 import { measureRttSpread } from '../../../src/model/metrics/distributions.ts';
-import { sampleCluster, toMemberId } from '../samples.ts';
 
 /** The spread when a records each of these RTTs to b twice. b is down in sample `downAt`. */
 function measureSpread(records: readonly number[], downAt?: number) {

@@ -1,11 +1,11 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { makePage, makeSample, sampleCluster, startTimeMs, toMemberId } from '../../../lab/samples/samples.ts';
 import { createHistory } from '../../../src/model/history/history.ts';
 import { Moment } from '../../../src/model/history/moment.ts';
 import { metricIds } from '../../../src/model/metrics/registry.ts';
 import { createTrends } from '../../../src/model/metrics/trends.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
-import { makePage, makeSample, sampleCluster, startTimeMs, toMemberId } from '../samples.ts';
 
 const feedMonitor = (samples: readonly ClusterSample[]) => {
   const monitor = createMonitor({ windowSeconds: 60 });

@@ -1,14 +1,14 @@
 import { describe, expect, test } from 'vitest';
+import { fieldDisks } from '../../../lab/inject/field-disks.ts';
+import { toMemberId } from '../../../lab/samples/samples.ts';
+import { watchSamples } from '../../../lab/samples/watch-recording.ts';
 import { assessDrains } from '../../../src/model/maintenance/can-drain.ts';
 import { roundTripFamily } from '../../../src/model/metrics/first-round-trip.ts';
 import { createMonitor, type MonitorOptions, screenOptions } from '../../../src/model/monitor.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { assessCluster } from '../../../src/model/summary/verdict.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { fieldDisks } from '../../lab/field-disks.ts';
 import { type FieldPlan, simulateFieldCluster } from '../field-cluster.ts';
-import { toMemberId } from '../samples.ts';
-import { watchSamples } from '../watch-recording.ts';
 
 function watch(plan: FieldPlan, options: Partial<MonitorOptions> = {}) {
   const monitor = createMonitor({ ...screenOptions, ...options });

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { makeSample, startTimeMs } from '../../../lab/samples/samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
-import { makeSample, startTimeMs } from '../samples.ts';
 
 const step = fc.record({
   seconds: fc.constantFrom(1, 2, 3, 30, 4000),

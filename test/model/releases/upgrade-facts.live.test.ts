@@ -5,14 +5,14 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
+import { startCluster } from '../../../lab/cluster/cluster.ts';
+import { makeMember, makeSample } from '../../../lab/samples/samples.ts';
+import { type EtcdVersion, filterTestable, resolveEtcdBinary } from '../../../lab/servers/binaries.ts';
 import { parseMetrics } from '../../../src/collector/metrics/parse-metrics.ts';
 import { collectedFamilies } from '../../../src/model/metrics/registry.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import { evaluateConditions } from '../../../src/model/releases/conditions.ts';
 import { isFlagAccepted, versionedFlags } from '../../../src/model/releases/etcd-flags.ts';
-import { type EtcdVersion, filterTestable, resolveEtcdBinary } from '../../lab/binaries.ts';
-import { startCluster } from '../../lab/cluster.ts';
-import { makeMember, makeSample } from '../samples.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-upgrade-'));
 afterAll(() => rmSync(directory, { recursive: true }));

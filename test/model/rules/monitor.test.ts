@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
+import { makePage, sampleCluster } from '../../../lab/samples/samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
-import { makePage, sampleCluster } from '../samples.ts';
 
 /** Samples `step` seconds apart, in which c is down from second `from` on. */
 const makeOutageSamples = (seconds: number, step: number, from: number) =>

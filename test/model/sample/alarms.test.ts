@@ -1,5 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { type MemberPlan, makePage, makeSample, sampleCluster, toMemberId } from '../../../lab/samples/samples.ts';
 import { listActiveAlarms, parseAlarms } from '../../../src/model/sample/alarms.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { formatStatusLine } from '../../../src/model/summary/status-line.ts';
@@ -8,7 +9,6 @@ import { formatStatusError } from '../../../src/model/view/alarms.ts';
 import { buildCheckReport } from '../../../src/report/check-json.ts';
 import { checkV1 } from '../../../src/report/schema/check-v1.ts';
 import { evaluateSamples } from '../checks/check-findings.ts';
-import { type MemberPlan, makePage, makeSample, sampleCluster, toMemberId } from '../samples.ts';
 
 describe('alarms parsed from text', () => {
   test.each([

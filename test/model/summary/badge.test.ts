@@ -1,12 +1,12 @@
 import { describe, expect, test } from 'vitest';
+import { makeSample, sampleCluster } from '../../../lab/samples/samples.ts';
+import { makeClusterView } from '../../../lab/samples/views.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { getBadge } from '../../../src/model/summary/states.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { replayUntil } from '../../ui/replay/replay.ts';
 import { scenarios } from '../../ui/scenarios.ts';
-import { makeSample, sampleCluster } from '../samples.ts';
-import { makeClusterView } from '../views.ts';
 
 const getScenario = (name: string): ClusterView => scenarios[name] ?? makeClusterView([]);
 const formatBadge = (view: ClusterView) => {

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
+import { type MemberPlan, makeMember, makeWrites } from '../../../lab/samples/samples.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { makeView } from '../causes/views.ts';
 import { makeAlarmErrors } from '../maintenance/member-states.ts';
 import { type RebootSchedule, simulateReboots, toWallMs } from '../maintenance/rolling-reboot.ts';
-import { type MemberPlan, makeMember, makeWrites } from '../samples.ts';
 
 const threeReboots = {
   b: { cordoned: 2, down: 4, back: 6, uncordoned: 8 },

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { makePage } from '../../../lab/samples/samples.ts';
 import { causeDefinitions } from '../../../src/model/causes/causes.ts';
 import { compareRanks, rankCause } from '../../../src/model/causes/ranking.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
@@ -7,7 +8,6 @@ import type { CauseId } from '../../../src/model/view/cause.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { formatCheckReport } from '../../../src/report/check-text.ts';
 import { type MemberPlans, makeSlowPage, makeView, simulateSamples, simulateView } from '../causes/views.ts';
-import { makePage } from '../samples.ts';
 
 const formatLine = (view: ClusterView) => `${getDiagnosis(view).badge.label} ${getDiagnosis(view).headline}`;
 const healthy = 'HEALTHY 3/3 members up. Tolerates 1 failure.';

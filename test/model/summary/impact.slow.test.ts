@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
+import { sampleCluster } from '../../../lab/samples/samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { getBadge } from '../../../src/model/summary/states.ts';
 import type { Finding } from '../../../src/model/view/finding.ts';
 import { blankView, type ClusterView } from '../../../src/model/view/view.ts';
 import { replayUntil } from '../../ui/replay/replay.ts';
-import { sampleCluster } from '../samples.ts';
 
 /** A cluster that is led by `a`, and whose members in `down` stopped 30 s ago. */
 function watchCluster(names: string, down = ''): ClusterView {

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
+import { type MemberPlan, makePage, sampleCluster } from '../../../lab/samples/samples.ts';
 import type { ClusterSample, ErrorCode } from '../../../src/model/sample/sample.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { formatStatusLine } from '../../../src/model/summary/status-line.ts';
 import { assessCluster } from '../../../src/model/summary/verdict.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { type MemberPlans, makeSlowPage, makeView, planAll, simulateSamples, simulateView } from '../causes/views.ts';
-import { type MemberPlan, makePage, sampleCluster } from '../samples.ts';
 
 const summarize = (view: ClusterView): string => {
   const { badge, headline, effect } = getDiagnosis(view);

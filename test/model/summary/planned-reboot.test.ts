@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { makePage } from '../../../lab/samples/samples.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { makeSlowPage, simulateView } from '../causes/views.ts';
-import { makePage } from '../samples.ts';
 
 /** The diagnosis while b reboots and an fsync on c takes `fsyncSeconds`. */
 function diagnoseReboot(fsyncSeconds?: number) {

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
+import { toMemberId } from '../../../lab/samples/samples.ts';
 import type { MemberSample } from '../../../src/model/sample/sample.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { makeSlowPage, makeView, simulateSamples } from '../causes/views.ts';
-import { toMemberId } from '../samples.ts';
 
 test('a member that refuses connections ranks above other warnings, even if its metrics respond', () => {
   const statusError = { kind: 'refused', code: 'port-closed', text: 'connection refused' } as const;

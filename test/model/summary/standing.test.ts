@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
+import { type MemberPlan, makePage, type Page, sampleCluster, startTimeMs } from '../../../lab/samples/samples.ts';
 import { createMonitor, screenOptions } from '../../../src/model/monitor.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { renderScreenText } from '../../../src/ui/dashboard.tsx';
 import { dayMs } from '../../../src/util/time.ts';
 import { makeScreen } from '../../ui/make-screen.ts';
-import { type MemberPlan, makePage, type Page, sampleCluster, startTimeMs } from '../samples.ts';
 
 type Condition = (
   second: number,

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
+import { makeSample } from '../../../lab/samples/samples.ts';
+import { makeClusterView } from '../../../lab/samples/views.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import { formatStatusLine } from '../../../src/model/summary/status-line.ts';
 import { scenarios } from '../../ui/scenarios.ts';
-import { makeSample } from '../samples.ts';
-import { makeClusterView } from '../views.ts';
 
 test.each([
   ['healthy-3', '9c1f2b71 3/3 OK L=cp-2 t42 fsync 4.4 quota 26%'],

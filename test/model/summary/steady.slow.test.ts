@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
+import { makePage, toMemberId } from '../../../lab/samples/samples.ts';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
@@ -11,7 +12,6 @@ import { formatCheckReport } from '../../../src/report/check-text.ts';
 import { incidents } from '../causes/incidents.ts';
 import { withDefaultNames } from '../causes/troubles/same-name.ts';
 import { makeSlowPage, makeView, planAll, simulateSamples, simulateView } from '../causes/views.ts';
-import { makePage, toMemberId } from '../samples.ts';
 
 /** The badge label after each sample, without consecutive duplicates. */
 function listBadgeChanges(samples: readonly ClusterSample[]): string[] {

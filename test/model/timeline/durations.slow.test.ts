@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { makePage, startTimeMs } from '../../../lab/samples/samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import { type MemberPlans, simulateSamples } from '../causes/views.ts';
-import { makePage, startTimeMs } from '../samples.ts';
 import { expectConsistentDurations } from './durations.ts';
 import { listTimeline } from './replay-timeline.ts';
 

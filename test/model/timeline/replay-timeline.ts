@@ -1,10 +1,10 @@
 import { join } from 'node:path';
+import { formatUtcTime } from '../../../lab/samples/watch-recording.ts';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { createMonitor, type Monitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import type { TimelineEntry } from '../../../src/model/view/timeline-entry.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { formatUtcTime } from '../watch-recording.ts';
 
 /** Replays a recording from test/fixtures into a new monitor. */
 export async function replayFixture(name: string, transform = (sample: ClusterSample) => sample): Promise<Monitor> {

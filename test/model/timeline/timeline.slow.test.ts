@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
+import { type MemberPlan, makePage, makeWrites, sampleCluster, startTimeMs } from '../../../lab/samples/samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
-import { type MemberPlan, makePage, makeWrites, sampleCluster, startTimeMs } from '../samples.ts';
 import { listTimeline } from './replay-timeline.ts';
 
 function simulateUntil(seconds: number, sampleAt: (second: number) => ClusterSample): ClusterView | undefined {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { makePage, sampleCluster, toMemberId } from '../../../lab/samples/samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
-import { makePage, sampleCluster, toMemberId } from '../samples.ts';
 
 test('requests that keep failing after an outage are an after-effect only until new failures prove otherwise', () => {
   const monitor = createMonitor({ windowSeconds: 60 });

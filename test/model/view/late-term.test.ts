@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { sampleCluster, toMemberId } from '../../../lab/samples/samples.ts';
 import { evaluateSamples } from '../checks/check-findings.ts';
-import { sampleCluster, toMemberId } from '../samples.ts';
 
 /** The number of leader changes counted when all members report these leaders and terms in sequence. */
 function countLeaderChanges(...reports: readonly (readonly [leader: string, term: bigint])[]): number {

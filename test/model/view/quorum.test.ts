@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
+import { type MemberPlan, sampleCluster, startTimeMs, toMemberId } from '../../../lab/samples/samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { simulateSamples } from '../causes/views.ts';
-import { type MemberPlan, sampleCluster, startTimeMs, toMemberId } from '../samples.ts';
 
 const buildLastView = (samples: readonly ClusterSample[]) => {
   const monitor = createMonitor({ windowSeconds: 60 });

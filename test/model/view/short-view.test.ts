@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { makeClusterView, makeMemberView, makeTroubledView } from '../../../lab/samples/views.ts';
 import { shortenNamesInText, shortenViewNames } from '../../../src/model/view/short-names.ts';
 import { toStepTexts } from '../steps.ts';
-import { makeClusterView, makeMemberView, makeTroubledView } from '../views.ts';
 
 const node = 'k8s-control-plane-1';
 const view = makeClusterView([makeMemberView(node), makeMemberView('k8s-control-plane-10')]);

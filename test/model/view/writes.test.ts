@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
+import { makeSample, makeWrites, toMemberId } from '../../../lab/samples/samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { WriterSample, WritesSample } from '../../../src/model/sample/writes-sample.ts';
 import { describeWriter } from '../../../src/model/view/writes.ts';
-import { makeSample, makeWrites, toMemberId } from '../samples.ts';
 
 /** The view's writes after samples two seconds apart. `reached` is the cluster's raft index; `writes` has the WAL's. */
 function simulateWrites(samples: readonly { reached?: number; isDown?: boolean; writes: WritesSample }[]) {

@@ -3,9 +3,9 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
+import { toMemberId } from '../../../lab/samples/samples.ts';
 import type { DistributionId } from '../../../src/model/commands/distributions.ts';
 import { findNextStage, type StageId } from '../../../src/recovery/model/guide.ts';
-import { toMemberId } from '../../model/samples.ts';
 import { planEveryStage } from './distribution-stages.ts';
 import { listPendingCommands } from './evidence.ts';
 

@@ -1,4 +1,5 @@
 import { expect } from 'vitest';
+import { type MemberPlan, makeMember, toMemberId } from '../../../lab/samples/samples.ts';
 import type { DatabaseSummary } from '../../../src/inspect/model/database.ts';
 import type { WalSummary } from '../../../src/inspect/model/wal.ts';
 import type { DataFile } from '../../../src/recovery/model/data-file.ts';
@@ -8,7 +9,6 @@ import { findMemberSubjects, type ReplacementEvidence } from '../../../src/recov
 import { planMemberRescue } from '../../../src/recovery/model/rescue-member.ts';
 import { planQuorumRescue } from '../../../src/recovery/model/rescue-quorum.ts';
 import { type MemberPlans, simulateView } from '../../model/causes/views.ts';
-import { type MemberPlan, makeMember, toMemberId } from '../../model/samples.ts';
 
 const clusterId = 'cdf818194e3a8c32';
 

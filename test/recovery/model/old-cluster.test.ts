@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { toMemberId } from '../../../lab/samples/samples.ts';
 import type { RescueFiles } from '../../../src/recovery/model/evidence.ts';
 import { planUndo } from '../../../src/recovery/model/go-back.ts';
-import { toMemberId } from '../../model/samples.ts';
 import {
   getNextStage,
   host,

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
+import { toMemberId } from '../../../lab/samples/samples.ts';
 import type { HistoryVerdict } from '../../../src/inspect/model/data-history.ts';
 import type { HistoryComparison } from '../../../src/recovery/model/evidence.ts';
 import { planUndo } from '../../../src/recovery/model/go-back.ts';
 import { formatGuideText } from '../../../src/recovery/report/rescue-guide.ts';
-import { toMemberId } from '../../model/samples.ts';
 import {
   getNextStage,
   host,

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { makePage, toMemberId } from '../../../lab/samples/samples.ts';
 import { simulateView } from '../../model/causes/views.ts';
-import { makePage, toMemberId } from '../../model/samples.ts';
 import { getNextStage, listPendingCommands, makeSnapshot, makeViewWith, planMember } from './evidence.ts';
 
 const unstarted = { name: '', clientUrls: [], status: false, page: false } as const;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { startTimeMs, toMemberId } from '../../../lab/samples/samples.ts';
 import type { RescueGuide } from '../../../src/recovery/model/guide.ts';
-import { startTimeMs, toMemberId } from '../../model/samples.ts';
 import {
   getNextStage,
   host,

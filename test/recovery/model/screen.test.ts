@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
+import { toMemberId } from '../../../lab/samples/samples.ts';
 import type { DistributionId } from '../../../src/model/commands/distributions.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import type { RescueGuide } from '../../../src/recovery/model/guide.ts';
 import { formatGuideText } from '../../../src/recovery/report/rescue-guide.ts';
-import { toMemberId } from '../../model/samples.ts';
 import {
   host as defaultHost,
   getNextStage,

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { makeWrites, sampleCluster } from '../../../lab/samples/samples.ts';
 import { buildWriteFamilies } from '../../../src/report/metrics/view-families.ts';
 import { makeView } from '../../model/causes/views.ts';
-import { makeWrites, sampleCluster } from '../../model/samples.ts';
 
 test('a label holds only the first segment of a key', () => {
   const writes = makeWrites(

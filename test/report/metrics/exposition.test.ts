@@ -1,13 +1,13 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { countRoundTrips, toMemberId } from '../../../lab/samples/samples.ts';
+import { makeHealthyView, makeLatestView, makeTroubledView } from '../../../lab/samples/views.ts';
 import { metricIds, metricRegistry } from '../../../src/model/metrics/registry.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { writeExposition } from '../../../src/report/metrics/exposition.ts';
 import { negotiateFormat } from '../../../src/report/metrics/exposition-format.ts';
 import { counterFamily, gaugeFamily } from '../../../src/report/metrics/metric-family.ts';
 import { buildViewFamilies, toExportedName } from '../../../src/report/metrics/view-families.ts';
-import { countRoundTrips, toMemberId } from '../../model/samples.ts';
-import { makeHealthyView, makeLatestView, makeTroubledView } from '../../model/views.ts';
 import { checkOpenMetrics, parseExposition } from '../exposition-lines.ts';
 
 const exposeView = async (view: ClusterView, options = {}) =>

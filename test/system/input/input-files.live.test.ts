@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { constants, gunzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
+import { compressors, compressWith, createArchive } from '../../../lab/files/file-formats.ts';
 import { decompressWith } from '../../../src/system/input/decompress.ts';
 import { describeFileError, InputError } from '../../../src/system/input/input-error.ts';
 import { openInputFiles } from '../../../src/system/input/input-files.ts';
-import { compressors, compressWith, createArchive } from '../../lab/file-formats.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-contents-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
+import { compressWith, textEncoders } from '../../../lab/files/file-formats.ts';
 import { decodeText, decodeTextStream, readSmallText, splitLineBatches } from '../../../src/system/input/text.ts';
-import { compressWith, textEncoders } from '../../lab/file-formats.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-text-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

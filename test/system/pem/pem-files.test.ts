@@ -5,12 +5,12 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
+import { createAuthority, issueClientCert } from '../../../lab/cluster/certificates.ts';
 import { listUnreadableCertificates } from '../../../src/collector/poll/certificate-expiry.ts';
 import { openTlsStore, type TlsStore } from '../../../src/collector/transport/tls-store.ts';
 import { listEtcdctlPemWarnings } from '../../../src/system/pem/etcdctl-compatibility.ts';
 import { readCertificates, readKeyPair, readTrustedCas } from '../../../src/system/pem/pem-files.ts';
 import { measureCpuSeconds } from '../../cpu-time.ts';
-import { createAuthority, issueClientCert } from '../../lab/certificates.ts';
 import { pemVariants } from './pem-variants.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-pem-'));

@@ -1,4 +1,4 @@
-import { textEncoders } from '../../lab/file-formats.ts';
+import { textEncoders } from '../../../lab/files/file-formats.ts';
 
 const prefixLines = (prefix: string) => (text: string) => text.replace(/^(?=.)/gm, prefix);
 

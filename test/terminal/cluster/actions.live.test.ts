@@ -1,11 +1,11 @@
 // @module-tag safety
 
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { startCluster } from '../../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../../lab/cluster/lab-cluster.ts';
+import { openProgram } from '../../../lab/terminal/program.ts';
 import { createClusterRunner } from '../../actions/cluster-runner.ts';
-import { startCluster } from '../../lab/cluster.ts';
-import type { LabCluster } from '../../lab/lab-cluster.ts';
 import { runWithShortTimings } from '../../scenarios/with-short-timings.ts';
-import { openProgram } from '../program.ts';
 
 runWithShortTimings();
 

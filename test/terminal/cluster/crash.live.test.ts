@@ -1,6 +1,6 @@
 import { test } from 'vitest';
-import { kill9, pause, restart, resume } from '../../lab/faults.ts';
-import { pickFollower, waitForLeader } from '../../lab/leadership.ts';
+import { pickFollower, waitForLeader } from '../../../lab/cluster/leadership.ts';
+import { kill9, pause, restart, resume } from '../../../lab/inject/signals.ts';
 import { listOtherMembers, setUpLab } from '../../scenarios/lab.ts';
 import { buildEventPattern, buildHealthyPatterns, buildRowPattern, buildVerdictPattern, openTop } from './top.ts';
 

@@ -2,12 +2,10 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
-import { readSamples } from '../../../src/collector/recording/read-samples.ts';
-import { writeLenientConfig } from '../../cli/check/run-check.ts';
-import { startCluster } from '../../lab/cluster.ts';
-import { pause, resume } from '../../lab/faults.ts';
-import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { pressAll } from '../press.ts';
+import { startCluster } from '../../../lab/cluster/cluster.ts';
+import type { LabCluster } from '../../../lab/cluster/lab-cluster.ts';
+import { pause, resume } from '../../../lab/inject/signals.ts';
+import { pressAll } from '../../../lab/terminal/press.ts';
 import {
   countRespondingMembers,
   isEventLogShown,
@@ -15,8 +13,10 @@ import {
   isHelpShown,
   readPauseLabel,
   readVerdict,
-} from '../screen-queries.ts';
-import type { Terminal } from '../terminal.ts';
+} from '../../../lab/terminal/screen-queries.ts';
+import type { Terminal } from '../../../lab/terminal/terminal.ts';
+import { readSamples } from '../../../src/collector/recording/read-samples.ts';
+import { writeLenientConfig } from '../../cli/check/run-check.ts';
 import { openTop } from '../top.ts';
 
 const size = { columns: 120, rows: 40 };

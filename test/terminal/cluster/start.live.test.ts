@@ -7,10 +7,10 @@ import {
   makeExpiredOptions,
   writeAuthority,
   writePem,
-} from '../../lab/certificates.ts';
-import { pickRefusedUrl } from '../../lab/hostile-tcp.ts';
+} from '../../../lab/cluster/certificates.ts';
+import { pickRefusedUrl } from '../../../lab/fakes/hostile-tcp.ts';
+import { collapseScreenText, isHelpShown } from '../../../lab/terminal/screen-queries.ts';
 import { getClusterPki, setUpLab } from '../../scenarios/lab.ts';
-import { collapseScreenText, isHelpShown } from '../screen-queries.ts';
 import { openTop, type Top } from './top.ts';
 
 const lab = setUpLab();

@@ -1,12 +1,12 @@
 import { test } from 'vitest';
-import { pickFollower } from '../../lab/leadership.ts';
-import { startLoad } from '../../lab/load.ts';
-import { addLearner, promote } from '../../lab/membership.ts';
-import { fillQuota, recoverQuota } from '../../lab/quota.ts';
-import { slowDownDisk } from '../../lab/slow-disk.ts';
+import { startLoad } from '../../../lab/clients/load.ts';
+import { fillQuota, recoverQuota } from '../../../lab/clients/quota.ts';
+import { pickFollower } from '../../../lab/cluster/leadership.ts';
+import { addLearner, promote } from '../../../lab/cluster/membership.ts';
+import { slowDownDisk } from '../../../lab/inject/slow-disk.ts';
+import { pressAll } from '../../../lab/terminal/press.ts';
+import { isFrameShown } from '../../../lab/terminal/screen-queries.ts';
 import { listOtherMembers, setUpLab } from '../../scenarios/lab.ts';
-import { pressAll } from '../press.ts';
-import { isFrameShown } from '../screen-queries.ts';
 import { buildEventPattern, buildHealthyPatterns, buildRowPattern, buildVerdictPattern, openTop } from './top.ts';
 
 const lab = setUpLab();

@@ -1,15 +1,15 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
+import type { LabCluster } from '../../../lab/cluster/lab-cluster.ts';
+import { waitForLeader } from '../../../lab/cluster/leadership.ts';
+import { openProgram } from '../../../lab/terminal/program.ts';
+import { isEventLogShown, isFrameShown, isHelpShown, readPauseLabel } from '../../../lab/terminal/screen-queries.ts';
+import type { Terminal } from '../../../lab/terminal/terminal.ts';
+import { eventually } from '../../../lab/wait.ts';
 import type { badgeLabels } from '../../../src/model/summary/state-definition.ts';
-import type { LabCluster } from '../../lab/lab-cluster.ts';
-import { waitForLeader } from '../../lab/leadership.ts';
-import { eventually } from '../../lab/wait.ts';
 import { lenientThresholds } from '../../scenarios/lenient-thresholds.ts';
 import { buildClusterFlags } from '../../scenarios/program.ts';
-import { openProgram } from '../program.ts';
-import { isEventLogShown, isFrameShown, isHelpShown, readPauseLabel } from '../screen-queries.ts';
-import type { Terminal } from '../terminal.ts';
 
 type TopActions = {
   /** Waits until the screen has all these texts and patterns, and returns it. */

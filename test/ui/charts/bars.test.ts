@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
+import { makeDownMember, viewTimeMs } from '../../../lab/samples/views.ts';
 import type { Alert } from '../../../src/model/view/finding.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { drawBars, selectBars } from '../../../src/ui/charts/bars.ts';
 import { fitStripScale } from '../../../src/ui/charts/value-scales.ts';
-import { makeDownMember, viewTimeMs } from '../../model/views.ts';
 import {
   listTones,
   makePaneContext,

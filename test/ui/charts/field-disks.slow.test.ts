@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
+import { fieldDisks } from '../../../lab/inject/field-disks.ts';
 import { getShownValue } from '../../../src/model/core/reading.ts';
 import { createMonitor, screenOptions } from '../../../src/model/monitor.ts';
 import { drawBars, fitBarScale, selectBars } from '../../../src/ui/charts/bars.ts';
-import { fieldDisks } from '../../lab/field-disks.ts';
 import { type FieldPlan, simulateFieldCluster } from '../../model/field-cluster.ts';
 import { makePaneContext, toLineTexts } from '../panes/fixtures.ts';
 import { colorDisplay } from '../render.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { makeClusterView, makeMemberView } from '../../../lab/samples/views.ts';
 import type { PaneContext } from '../../../src/ui/pane.ts';
-import { makeClusterView, makeMemberView } from '../../model/views.ts';
 import { defaultUiState, makePaneMember, makePaneReading, makePaneView, makeTrend } from '../panes/fixtures.ts';
 import { drawChart } from './drawn-chart.ts';
 

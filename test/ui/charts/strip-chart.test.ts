@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { makeClusterView, makeMemberView } from '../../../lab/samples/views.ts';
 import type { Reading } from '../../../src/model/core/reading.ts';
 import type { TrendRequest } from '../../../src/model/metrics/trends.ts';
-import { makeClusterView, makeMemberView } from '../../model/views.ts';
 import { defaultUiState, makePaneMember, makePaneView, makeSlowDiskView, makeTrend } from '../panes/fixtures.ts';
 import { drawChart } from './drawn-chart.ts';
 

@@ -2,8 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { build } from 'esbuild';
-import { bundleOptions } from '../../../scripts/program-options.ts';
+import { bundleTestModule } from '../../../lab/program/bundle.ts';
 
 /** The exports of the bundle that the tests render with. */
 export type InkBundle = Pick<typeof import('ink'), 'render' | 'Text'> &
@@ -16,16 +15,12 @@ const contents = `
   export { App, autowrapOff } from './src/ui/app.tsx';
 `;
 
-/** Bundled CommonJS modules need `require`. */
-const banner = { js: "const require = process.getBuiltinModule('module').createRequire(import.meta.url);" };
-
 /** Bundles Ink as the build does, with the replacement modules from src/ui/ink. */
 export async function bundleInk(): Promise<InkBundle> {
   const directory = await mkdtemp(join(tmpdir(), 'etcdoc-ink-'));
   try {
     const outfile = join(directory, 'ink.mjs');
-    const stdin = { contents, resolveDir: bundleOptions.absWorkingDir };
-    await build({ ...bundleOptions, target: 'node22', banner, outfile, stdin });
+    await bundleTestModule(contents, outfile);
     return await import(pathToFileURL(outfile).href);
   } finally {
     await rm(directory, { recursive: true });

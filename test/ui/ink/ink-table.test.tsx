@@ -4,13 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
-import { build } from 'esbuild';
 import { renderToString, Text } from 'ink';
 import Table, { type CellProps } from 'ink-table';
 import { render } from 'ink-testing-library';
 import { useEffect } from 'react';
 import { expect, test } from 'vitest';
-import { programOptions } from '../../../scripts/program-options.ts';
+import { bundleTestProgram } from '../../../lab/program/bundle.ts';
 import { measureWidth } from '../../../src/text/width.ts';
 
 const rows = [
@@ -86,8 +85,7 @@ test('the bundle of the program draws the same table', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'etcdoc-bundle-'));
   try {
     const outfile = join(directory, 'table.mjs');
-    await build({
-      ...programOptions,
+    await bundleTestProgram({
       outfile,
       stdin: {
         resolveDir: fileURLToPath(new URL('.', import.meta.url)),

@@ -1,11 +1,11 @@
 import { Writable } from 'node:stream';
 import { expect, test } from 'vitest';
-import { pickQuantile } from '../../../scripts/bench/measurement.ts';
+import { makeFakeHost } from '../../../lab/samples/screen-host.ts';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import { createScreen } from '../../../src/ui/screen.ts';
 import { initialState } from '../../../src/ui/state.ts';
-import { makeFakeHost } from '../host.ts';
+import { median } from '../../../src/util/math.ts';
 import { bundleInk } from './bundled-ink.ts';
 
 const [columns, rows] = [80, 24];
@@ -47,5 +47,5 @@ test('a refresh of a quiet cluster at 80x24 takes fewer than 250 bytes', async (
   const usual = refreshes.slice(refreshes.length / 2);
   expect(usual.length).toBeGreaterThanOrEqual(10);
   expect(Math.min(...usual)).toBeGreaterThan(0);
-  expect(pickQuantile(usual, 0.5)).toBeLessThan(250);
+  expect(median(usual)).toBeLessThan(250);
 });

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
+import { makeSample, type SamplePlan } from '../../../lab/samples/samples.ts';
 import { createShape } from '../../../src/model/sample/metric-set.ts';
 import type { MetricsSample } from '../../../src/model/sample/sample.ts';
 import type { MemberView } from '../../../src/model/view/view.ts';
 import { overlays } from '../../../src/ui/overlays/overlays.tsx';
 import type { OverlayProps } from '../../../src/ui/overlays/page.ts';
-import { makeSample, type SamplePlan } from '../../model/samples.ts';
 import {
   defaultUiState,
   makePaneMember,

@@ -1,9 +1,9 @@
+import { viewTimeMs } from '../../../lab/samples/views.ts';
 import { buildMetricPages } from '../../../src/model/metrics/families.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import type { Host } from '../../../src/ui/host.ts';
 import type { OverlayProps } from '../../../src/ui/overlays/page.ts';
-import { viewTimeMs } from '../../model/views.ts';
 import { makeFakeMonitor } from '../fake-monitor.ts';
 import { makePaneContext, makeSlowDiskView } from '../panes/fixtures.ts';
 

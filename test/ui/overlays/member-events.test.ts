@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
+import { viewTimeMs } from '../../../lab/samples/views.ts';
 import type { PaneContext } from '../../../src/ui/pane.ts';
 import { drawMemberEvent, listMemberEvents } from '../../../src/ui/widgets/member-events.ts';
 import { makeCause } from '../../model/make-cause.ts';
-import { viewTimeMs } from '../../model/views.ts';
 import {
   defaultUiState,
   listTones,

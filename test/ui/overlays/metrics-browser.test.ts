@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { sampleCluster } from '../../../lab/samples/samples.ts';
 import { parseConfig } from '../../../src/cli/options/parse-config.ts';
 import { readThresholds } from '../../../src/cli/options/thresholds.ts';
 import { parseMetrics } from '../../../src/collector/metrics/parse-metrics.ts';
@@ -7,7 +8,6 @@ import { buildMetricPages, getFamilyQuery } from '../../../src/model/metrics/fam
 import { collectedFamilies } from '../../../src/model/metrics/registry.ts';
 import { formatFamilyConfig } from '../../../src/ui/widgets/family-list.ts';
 import { fixturePages } from '../../collector/metrics/fixture-pages.ts';
-import { sampleCluster } from '../../model/samples.ts';
 
 function buildPages(text: string, wanted?: ReadonlySet<string>) {
   const declared = parseDeclarations(Buffer.from(text));

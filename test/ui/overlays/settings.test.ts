@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
+import { makeFakeHost } from '../../../lab/samples/screen-host.ts';
+import { makeClusterView, makeMemberView } from '../../../lab/samples/views.ts';
 import { renderScreenText } from '../../../src/ui/dashboard.tsx';
 import type { Host } from '../../../src/ui/host.ts';
 import { createScreen } from '../../../src/ui/screen.ts';
 import { initialState } from '../../../src/ui/state.ts';
-import { makeClusterView, makeMemberView } from '../../model/views.ts';
 import { makeFakeMonitor } from '../fake-monitor.ts';
-import { makeFakeHost } from '../host.ts';
 
 const config = { file: '/etc/etcdoc/config.yaml', hasView: false, color: 'auto', glyphs: 'auto' } as const;
 

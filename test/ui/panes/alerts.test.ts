@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { makeClusterView, makeMemberView } from '../../../lab/samples/views.ts';
 import type { PaneContext } from '../../../src/ui/pane.ts';
 import { countAlertRows, drawAlerts, selectAlerts } from '../../../src/ui/panes/alerts.tsx';
-import { makeClusterView, makeMemberView } from '../../model/views.ts';
 import { defaultUiState, listTones, makePaneContext, makeSlowDiskView, toScreenText } from './fixtures.ts';
 
 const draw = (given: Partial<PaneContext>, namesRates = false) =>

@@ -1,9 +1,9 @@
 import { createElement } from 'react';
 import { describe, expect, test } from 'vitest';
+import { type MemberPlan, makeSample, startTimeMs, toMemberId } from '../../../lab/samples/samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { Cluster, listClusterFigures, selectCluster } from '../../../src/ui/panes/cluster.tsx';
-import { type MemberPlan, makeSample, startTimeMs, toMemberId } from '../../model/samples.ts';
 import { renderPaneLines } from '../render.ts';
 import { makePaneContext } from './fixtures.ts';
 

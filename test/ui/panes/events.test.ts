@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
+import { viewTimeMs } from '../../../lab/samples/views.ts';
 import type { TimelineEntry } from '../../../src/model/view/timeline-entry.ts';
 import type { PaneContext } from '../../../src/ui/pane.ts';
 import { drawEvents, selectEvents } from '../../../src/ui/panes/events.tsx';
 import type { UiState } from '../../../src/ui/state.ts';
-import { viewTimeMs } from '../../model/views.ts';
 import {
   checkPaneSize,
   defaultUiState,

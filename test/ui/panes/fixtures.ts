@@ -1,3 +1,5 @@
+import { makeMember } from '../../../lab/samples/samples.ts';
+import { makeClusterView, makeMemberView, viewTimeMs } from '../../../lab/samples/views.ts';
 import type { Reading } from '../../../src/model/core/reading.ts';
 import type { Level } from '../../../src/model/core/severity.ts';
 import { type MetricId, metricIds } from '../../../src/model/metrics/registry.ts';
@@ -8,8 +10,6 @@ import type { ClusterView, MemberView } from '../../../src/model/view/view.ts';
 import { measureWidth } from '../../../src/text/width.ts';
 import type { Line, PaneContext } from '../../../src/ui/pane.ts';
 import { initialState } from '../../../src/ui/state.ts';
-import { makeMember } from '../../model/samples.ts';
-import { makeClusterView, makeMemberView, viewTimeMs } from '../../model/views.ts';
 
 export const defaultUiState = initialState;
 

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
+import { makeFakeHost } from '../../../lab/samples/screen-host.ts';
+import { makeClusterView, makeMemberView } from '../../../lab/samples/views.ts';
 import { buildFrame } from '../../../src/ui/frame.ts';
 import { drawFooter, selectFooter } from '../../../src/ui/panes/footer.tsx';
 import { initialState, type OverlayState, type UiState } from '../../../src/ui/state.ts';
-import { makeClusterView, makeMemberView } from '../../model/views.ts';
 import { makeFakeMonitor } from '../fake-monitor.ts';
-import { makeFakeHost } from '../host.ts';
 
 const overlays: readonly OverlayState[] = [
   { kind: 'help' },

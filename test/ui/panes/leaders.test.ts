@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { viewTimeMs } from '../../../lab/samples/views.ts';
 import { drawLeaders, selectLeaders } from '../../../src/ui/panes/leaders.tsx';
-import { viewTimeMs } from '../../model/views.ts';
 import { makePaneContext, makePaneMember, makePaneView, toScreenText } from './fixtures.ts';
 
 test("each member's bar shows when it was leader, and no bar means no leader", () => {

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
+import { makeClusterView, makeMemberView, makeReadings } from '../../../lab/samples/views.ts';
 import type { MemberView } from '../../../src/model/view/view.ts';
 import { countMaintenanceRows, drawMaintenance, selectMaintenance } from '../../../src/ui/panes/maintenance.tsx';
 import { initialState } from '../../../src/ui/state.ts';
-import { makeClusterView, makeMemberView, makeReadings } from '../../model/views.ts';
 import { makePaneContext, makeSlowDiskView, toLineTexts } from './fixtures.ts';
 
 const zoomedState = { ...initialState, focus: 'may', zoomed: true } as const;

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
+import { makeSample, makeWrites } from '../../../lab/samples/samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { WriterSample, WritesSample } from '../../../src/model/sample/writes-sample.ts';
 import type { ReducerContext } from '../../../src/ui/reduce/action.ts';
 import { reduce } from '../../../src/ui/reduce/reduce.ts';
 import { initialState, type UiState } from '../../../src/ui/state.ts';
-import { makeSample, makeWrites } from '../../model/samples.ts';
 import { renderReplayScreen } from '../replay/replay.ts';
 
 const makeRow = (resource: string, writer: string | undefined, puts: number, more: Partial<WriterSample> = {}) => ({

@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { getMean } from '../../../scripts/bench/measurement.ts';
+import { makeFakeHost } from '../../../lab/samples/screen-host.ts';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import { buildFrame } from '../../../src/ui/frame.ts';
 import { diffFrames } from '../../../src/ui/ink/frame-update.ts';
 import { initialState } from '../../../src/ui/state.ts';
-import { makeFakeHost } from '../host.ts';
+import { sum } from '../../../src/util/math.ts';
 import { colorDisplay, renderAnsiScreen } from '../render.ts';
 import { renderReplayScreen } from './replay.ts';
 
@@ -50,7 +50,7 @@ describe('over five quiet minutes', () => {
 
   test('a refresh of a large screen sends less than 1 kB on average', () => {
     expect(refreshBytes.length).toBeGreaterThan(50);
-    expect(getMean(refreshBytes)).toBeLessThan(1000);
+    expect(sum(refreshBytes) / refreshBytes.length).toBeLessThan(1000);
   });
 
   test('no value changes its column', () => {

@@ -1,11 +1,11 @@
 import { join } from 'node:path';
+import { makeFakeHost } from '../../../lab/samples/screen-host.ts';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import type { ConnectionSettings } from '../../../src/model/commands/etcdctl.ts';
 import { createMonitor, type Monitor } from '../../../src/model/monitor.ts';
 import { renderScreenText } from '../../../src/ui/dashboard.tsx';
 import { buildFrame } from '../../../src/ui/frame.ts';
 import { initialState, type UiState } from '../../../src/ui/state.ts';
-import { makeFakeHost } from '../host.ts';
 
 const recordings = join(import.meta.dirname, '../../fixtures/recordings');
 

@@ -3,10 +3,10 @@ import { hostname, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
+import { writeHostFile } from '../../../../lab/hosts/write-host.ts';
 import { openHost } from '../../../../src/collector/discovery/host-files.ts';
 import { isUnitMasked, readUnit } from '../../../../src/collector/discovery/systemd/read-unit.ts';
 import { parseUnitEnvFile, splitUnitValue } from '../../../../src/collector/discovery/systemd/unit-syntax.ts';
-import { writeHostFile } from '../write-host.ts';
 import { arbitraryUnitFiles } from './unit-arbitraries.ts';
 
 let root = '';

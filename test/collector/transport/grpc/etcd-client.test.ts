@@ -1,11 +1,11 @@
 import { afterEach, describe, expect, test } from 'vitest';
+import { encodeMessage } from '../../../../lab/clients/protobuf.ts';
+import { encodeGrpcFrame, type FakeGrpcResponses, startFakeGrpc } from '../../../../lab/fakes/hostile-grpc.ts';
+import { pickRefusedUrl, startSilentTcp } from '../../../../lab/fakes/hostile-tcp.ts';
+import { eventually } from '../../../../lab/wait.ts';
 import { createTokenCache } from '../../../../src/collector/transport/grpc/credentials.ts';
 import { createEtcdClient, type EtcdClient } from '../../../../src/collector/transport/grpc/etcd-client.ts';
 import { openTlsStore } from '../../../../src/collector/transport/tls-store.ts';
-import { encodeGrpcFrame, type FakeGrpcResponses, startFakeGrpc } from '../../../lab/hostile-grpc.ts';
-import { pickRefusedUrl, startSilentTcp } from '../../../lab/hostile-tcp.ts';
-import { encodeMessage } from '../../../lab/protobuf.ts';
-import { eventually } from '../../../lab/wait.ts';
 
 const closers: (() => unknown)[] = [];
 afterEach(async () => {

@@ -1,10 +1,10 @@
 import { expect, onTestFinished, test } from 'vitest';
+import { encodeMessage, type Field } from '../../../../lab/clients/protobuf.ts';
+import { startFakeGrpc } from '../../../../lab/fakes/hostile-grpc.ts';
 import { createPoller } from '../../../../src/collector/poll/poller.ts';
 import { createMonitor } from '../../../../src/model/monitor.ts';
 import { maxPolledMembers } from '../../../../src/model/sample/sample.ts';
 import { maxTextLength } from '../../../../src/text/shorten.ts';
-import { startFakeGrpc } from '../../../lab/hostile-grpc.ts';
-import { encodeMessage, type Field } from '../../../lab/protobuf.ts';
 
 const header = encodeMessage([
   [1, 0xc1],

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { encodeGrpcFrame } from '../../../../lab/fakes/hostile-grpc.ts';
 import { createMessageAssembler } from '../../../../src/collector/transport/grpc/grpc-call.ts';
-import { encodeGrpcFrame } from '../../../lab/hostile-grpc.ts';
 
 const sent = [Buffer.from('first'), Buffer.alloc(0), Buffer.alloc(70_000, 'x'), Buffer.from('last')];
 const stream = Buffer.concat(sent.map((message) => encodeGrpcFrame(message)));

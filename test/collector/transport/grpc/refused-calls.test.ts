@@ -1,18 +1,18 @@
 import type { IncomingHttpHeaders } from 'node:http2';
 import { afterEach, describe, expect, test } from 'vitest';
+import { encodeMessage } from '../../../../lab/clients/protobuf.ts';
+import {
+  type FakeGrpc,
+  type FakeGrpcResponse,
+  type FakeGrpcResponses,
+  startFakeGrpc,
+} from '../../../../lab/fakes/hostile-grpc.ts';
 import { createTokenCache } from '../../../../src/collector/transport/grpc/credentials.ts';
 import { createEtcdClient } from '../../../../src/collector/transport/grpc/etcd-client.ts';
 import type { TargetMember } from '../../../../src/collector/transport/grpc/member-caller.ts';
 import { LeaderlessError } from '../../../../src/collector/transport/grpc/rpc-errors.ts';
 import { createWritingClient } from '../../../../src/collector/transport/grpc/writing-client.ts';
 import { openTlsStore } from '../../../../src/collector/transport/tls-store.ts';
-import {
-  type FakeGrpc,
-  type FakeGrpcResponse,
-  type FakeGrpcResponses,
-  startFakeGrpc,
-} from '../../../lab/hostile-grpc.ts';
-import { encodeMessage } from '../../../lab/protobuf.ts';
 
 const closers: (() => unknown)[] = [];
 afterEach(async () => {

@@ -4,10 +4,15 @@ import type { Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import {
+  createAuthority,
+  issueServerCert,
+  makeExpiringOptions,
+  writeAuthority,
+} from '../../../../lab/cluster/certificates.ts';
+import { listen } from '../../../../lab/fakes/listen.ts';
 import { createHttp2Link } from '../../../../src/collector/transport/grpc/http2-link.ts';
 import { openTlsStore } from '../../../../src/collector/transport/tls-store.ts';
-import { createAuthority, issueServerCert, makeExpiringOptions, writeAuthority } from '../../../lab/certificates.ts';
-import { listen } from '../../../lab/listen.ts';
 
 const day = 86_400_000;
 

@@ -1,4 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest';
+import { encodeMessage } from '../../../../lab/clients/protobuf.ts';
+import { type FakeGrpcResponse, startFakeGrpc } from '../../../../lab/fakes/hostile-grpc.ts';
+import { eventually, sleep } from '../../../../lab/wait.ts';
 import { EtcdError } from '../../../../src/collector/transport/etcd-error.ts';
 import { createTokenCache } from '../../../../src/collector/transport/grpc/credentials.ts';
 import {
@@ -7,9 +10,6 @@ import {
   type SnapshotPart,
 } from '../../../../src/collector/transport/grpc/etcd-client.ts';
 import { openTlsStore } from '../../../../src/collector/transport/tls-store.ts';
-import { type FakeGrpcResponse, startFakeGrpc } from '../../../lab/hostile-grpc.ts';
-import { encodeMessage } from '../../../lab/protobuf.ts';
-import { eventually, sleep } from '../../../lab/wait.ts';
 
 async function openClient(answer: FakeGrpcResponse): Promise<EtcdClient> {
   const server = await startFakeGrpc({ 'Maintenance/Snapshot': answer });

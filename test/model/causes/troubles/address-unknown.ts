@@ -1,5 +1,5 @@
+import { type MemberPlan, startTimeMs } from '../../../../lab/samples/samples.ts';
 import type { ClusterSample } from '../../../../src/model/sample/sample.ts';
-import { type MemberPlan, startTimeMs } from '../../samples.ts';
 import { makePeersPage, simulateSamples } from '../views.ts';
 
 /** Simulates a cluster in which only `a` is reachable, although it is connected to both peers. */

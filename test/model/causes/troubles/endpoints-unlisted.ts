@@ -1,5 +1,5 @@
+import type { SamplePlan } from '../../../../lab/samples/samples.ts';
 import type { ClusterSample, ErrorKind } from '../../../../src/model/sample/sample.ts';
-import type { SamplePlan } from '../../samples.ts';
 import { simulateSamples } from '../views.ts';
 
 /** Adds a failing endpoint for each letter of `hosts` to the configured endpoint of `a`. */

@@ -1,4 +1,4 @@
-import { type MemberPlan, makePage, type Page, toMemberId } from '../../samples.ts';
+import { type MemberPlan, makePage, type Page, toMemberId } from '../../../../lab/samples/samples.ts';
 import { type MemberPlans, makePeersPage, simulateSamples } from '../views.ts';
 
 /** Plans healthy members, and adds these metrics to the page of the named one. */

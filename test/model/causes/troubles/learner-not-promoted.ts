@@ -1,5 +1,5 @@
+import { makePage } from '../../../../lab/samples/samples.ts';
 import type { ClusterSample } from '../../../../src/model/sample/sample.ts';
-import { makePage } from '../../samples.ts';
 import { simulateSamples } from '../views.ts';
 
 export const learnerNotPromoted: readonly (readonly ClusterSample[])[] = [

@@ -1,5 +1,5 @@
+import { makePage, type Page } from '../../../../lab/samples/samples.ts';
 import type { ClusterSample } from '../../../../src/model/sample/sample.ts';
-import { makePage, type Page } from '../../samples.ts';
 import { planAll, simulateSamples } from '../views.ts';
 
 /** Builds the lease counters of a member. Every lease has the same TTL. */

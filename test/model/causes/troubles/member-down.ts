@@ -1,5 +1,5 @@
+import { type MemberPlan, makePage, type Page, toMemberId } from '../../../../lab/samples/samples.ts';
 import type { ClusterSample } from '../../../../src/model/sample/sample.ts';
-import { type MemberPlan, makePage, type Page, toMemberId } from '../../samples.ts';
 import { simulateSamples } from '../views.ts';
 
 export const refusingMember: MemberPlan = { status: false, page: false };

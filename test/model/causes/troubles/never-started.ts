@@ -1,5 +1,5 @@
+import type { MemberPlan } from '../../../../lab/samples/samples.ts';
 import type { ClusterSample } from '../../../../src/model/sample/sample.ts';
-import type { MemberPlan } from '../../samples.ts';
 import { simulateSamples } from '../views.ts';
 
 /** A voter that is in the member list but has never started. */

@@ -1,6 +1,6 @@
+import { startTimeMs } from '../../../../lab/samples/samples.ts';
 import type { PeerCertificate } from '../../../../src/model/sample/peer-port-sample.ts';
 import type { ClusterSample } from '../../../../src/model/sample/sample.ts';
-import { startTimeMs } from '../../samples.ts';
 import { simulateSamples } from '../views.ts';
 import { makePeerPort, makeWaitingPort, withPorts } from './peer-ports.ts';
 

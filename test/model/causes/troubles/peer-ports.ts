@@ -1,6 +1,6 @@
+import { makeSample, startTimeMs } from '../../../../lab/samples/samples.ts';
 import type { PeerCertificate, PeerPortSample } from '../../../../src/model/sample/peer-port-sample.ts';
 import type { ClusterSample, EndpointSample } from '../../../../src/model/sample/sample.ts';
-import { makeSample, startTimeMs } from '../../samples.ts';
 
 const dayMs = 86_400_000;
 

@@ -1,5 +1,5 @@
+import { makePage, type Page } from '../../../../lab/samples/samples.ts';
 import type { ClusterSample } from '../../../../src/model/sample/sample.ts';
-import { makePage, type Page } from '../../samples.ts';
 import { simulateSamples } from '../views.ts';
 
 /** Builds the counter of the gRPC calls that returned `code`. */

@@ -1,5 +1,5 @@
+import { type MemberPlan, makePage, makeSample } from '../../../../lab/samples/samples.ts';
 import type { ClusterSample } from '../../../../src/model/sample/sample.ts';
-import { type MemberPlan, makePage, makeSample } from '../../samples.ts';
 import { planAll, simulateSamples } from '../views.ts';
 
 /** Plans a member with this raft index, revision and key count. */

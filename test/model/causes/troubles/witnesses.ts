@@ -1,7 +1,7 @@
+import { makePage, startTimeMs } from '../../../../lab/samples/samples.ts';
 import type { MemberlessNode } from '../../../../src/model/sample/kubernetes-sample.ts';
 import type { UnresolvedNames } from '../../../../src/model/sample/peer-port-sample.ts';
 import type { ClusterSample, MemberSample } from '../../../../src/model/sample/sample.ts';
-import { makePage, startTimeMs } from '../../samples.ts';
 import { planAll, simulateSamples } from '../views.ts';
 
 export const changeMember = (

@@ -1,9 +1,16 @@
 import { describe, expect, test } from 'vitest';
+import {
+  type MemberPlan,
+  makeMember,
+  makePage,
+  makeSample,
+  makeWrites,
+  startTimeMs,
+} from '../../../../lab/samples/samples.ts';
 import { createRestartDetector } from '../../../../src/model/history/episodes/restart-detector.ts';
 import { hasRestartedSince, readLeaseClock } from '../../../../src/model/history/episodes/restart-evidence.ts';
 import type { MemberSample } from '../../../../src/model/sample/sample.ts';
 import type { WritesSample } from '../../../../src/model/sample/writes-sample.ts';
-import { type MemberPlan, makeMember, makePage, makeSample, makeWrites, startTimeMs } from '../../samples.ts';
 
 type Poll = { second: number; plan: MemberPlan; extra?: Partial<MemberSample>; writes?: WritesSample };
 

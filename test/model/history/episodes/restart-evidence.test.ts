@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
+import { makeMember } from '../../../../lab/samples/samples.ts';
 import { hasRestartedSince, markProcess } from '../../../../src/model/history/episodes/restart-evidence.ts';
-import { makeMember } from '../../samples.ts';
 
 const appliedIndex = 40;
 

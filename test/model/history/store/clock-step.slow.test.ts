@@ -1,4 +1,7 @@
 import { expect, test } from 'vitest';
+import { skewClock } from '../../../../lab/oracle/reduce-evidence.ts';
+import { sampleCluster, startTimeMs } from '../../../../lab/samples/samples.ts';
+import { createSeededRandom } from '../../../../lab/seeded-scenario.ts';
 import { readSamples } from '../../../../src/collector/recording/read-samples.ts';
 import { createHistory } from '../../../../src/model/history/history.ts';
 import { createMonitor, screenOptions } from '../../../../src/model/monitor.ts';
@@ -6,10 +9,7 @@ import type { ClusterSample } from '../../../../src/model/sample/sample.ts';
 import { getDiagnosis } from '../../../../src/model/summary/diagnosis.ts';
 import { createPeriod } from '../../../../src/model/timeline/period/period.ts';
 import type { ClusterView } from '../../../../src/model/view/view.ts';
-import { skewClock } from '../../../oracle/reduce-evidence.ts';
-import { createSeededRandom } from '../../../recovery/scenario.ts';
 import { simulateReboots } from '../../maintenance/rolling-reboot.ts';
-import { sampleCluster, startTimeMs } from '../../samples.ts';
 
 const seed = Number(process.env.ETCDOC_TEST_SEED || 1);
 

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
+import { sampleCluster } from '../../../../lab/samples/samples.ts';
 import { readSamples } from '../../../../src/collector/recording/read-samples.ts';
 import { HistoryColumn } from '../../../../src/model/history/store/column.ts';
 import { SampleStore } from '../../../../src/model/history/store/sample-store.ts';
 import { createMonitor } from '../../../../src/model/monitor.ts';
-import { sampleCluster } from '../../samples.ts';
 
 test('real samples are read back unchanged after they were packed', async () => {
   const samples = await Array.fromAsync(readSamples('test/fixtures/kubernetes/node-maintenance.ndjson.gz'));

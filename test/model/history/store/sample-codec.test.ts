@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { sampleCluster } from '../../../../lab/samples/samples.ts';
 import { packBlock, unpackValue } from '../../../../src/model/history/store/sample-codec.ts';
 import { createShape } from '../../../../src/model/sample/metric-set.ts';
-import { sampleCluster } from '../../samples.ts';
 
 const number = fc.oneof(
   fc.double(),

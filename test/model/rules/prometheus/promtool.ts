@@ -2,9 +2,9 @@ import { execFile } from 'node:child_process';
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { unpackFromSuite } from '../../../lab/apt.ts';
-import { resolveCachePath } from '../../../lab/cache.ts';
-import { withLock } from '../../../lab/lock.ts';
+import { withLock } from '../../../../lab/lock.ts';
+import { unpackFromSuite } from '../../../../lab/servers/apt.ts';
+import { resolveCachePath } from '../../../../lab/servers/cache.ts';
 import type { EvaluatedAlert, Scene } from '../evaluate-scene.ts';
 
 /** Checks with promtool that `expected` lists the alerts at each step. Returns its output if not, and '' otherwise. */

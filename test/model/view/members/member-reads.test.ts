@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
+import { makePage, toMemberId } from '../../../../lab/samples/samples.ts';
 import type { ClusterSample, MemberSample } from '../../../../src/model/sample/sample.ts';
 import { getDiagnosis } from '../../../../src/model/summary/diagnosis.ts';
 import { assessCluster, needsMoreSamples } from '../../../../src/model/summary/verdict.ts';
 import type { ClusterView } from '../../../../src/model/view/view.ts';
 import { type MemberPlans, makeView, simulateSamples } from '../../causes/views.ts';
 import { getDrainAnswers } from '../../maintenance/member-states.ts';
-import { makePage, toMemberId } from '../../samples.ts';
 
 /** The seconds that a read takes. `waiting` has had no response, and `none` was not sent. */
 type Read = number | 'waiting' | 'timeout' | 'error' | 'none';

@@ -1,11 +1,11 @@
 import { describe, expect, test } from 'vitest';
+import { toMemberId } from '../../../../lab/samples/samples.ts';
 import { assessDrains } from '../../../../src/model/maintenance/can-drain.ts';
 import type { StatusSample } from '../../../../src/model/sample/sample.ts';
 import { assessCluster } from '../../../../src/model/summary/verdict.ts';
 import type { ClusterView } from '../../../../src/model/view/view.ts';
 import { makeView } from '../../causes/views.ts';
 import { buildSample, buildSamples, buildView, type Cluster, listDrainable } from '../../maintenance/member-states.ts';
-import { toMemberId } from '../../samples.ts';
 
 const findState = (view: ClusterView) => view.members.find(({ id }) => id === toMemberId('c'))?.state;
 const matchDegraded = (issue: string) => ({ kind: 'degraded', issues: expect.arrayContaining([issue]) });

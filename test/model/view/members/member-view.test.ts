@@ -1,6 +1,4 @@
 import { describe, expect, test } from 'vitest';
-import { createMonitor } from '../../../../src/model/monitor.ts';
-import type { ClusterSample, ErrorKind } from '../../../../src/model/sample/sample.ts';
 import {
   countRoundTrips,
   type MemberPlan,
@@ -10,7 +8,9 @@ import {
   type Page,
   sampleCluster,
   toMemberId,
-} from '../../samples.ts';
+} from '../../../../lab/samples/samples.ts';
+import { createMonitor } from '../../../../src/model/monitor.ts';
+import type { ClusterSample, ErrorKind } from '../../../../src/model/sample/sample.ts';
 
 const buildView = (samples: readonly ClusterSample[]) => {
   const monitor = createMonitor({ windowSeconds: 60 });

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
+import { makeMember, makeSample, startTimeMs } from '../../../../lab/samples/samples.ts';
+import { makeMemberView } from '../../../../lab/samples/views.ts';
 import { createMonitor } from '../../../../src/model/monitor.ts';
 import { listVotersLeaderLast, sortMembers } from '../../../../src/model/view/members/members.ts';
-import { makeMember, makeSample, startTimeMs } from '../../samples.ts';
-import { makeMemberView } from '../../views.ts';
 
 test('sorts members in natural order, unnamed ones last', () => {
   const names = ['cp-10', '', 'cp-2', 'cp-1'];

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
+import { makeHealthyView } from '../../../../lab/samples/views.ts';
 import type { ErrorKind } from '../../../../src/model/sample/sample.ts';
 import { explainNoMember } from '../../../../src/model/view/members/members.ts';
-import { makeHealthyView } from '../../views.ts';
 
 const explainErrors = (...kinds: ErrorKind[]) =>
   explainNoMember(

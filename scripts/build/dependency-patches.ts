@@ -1,0 +1,152 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { BuildOptions, Plugin, PluginBuild } from 'esbuild';
+
+const root = join(import.meta.dirname, '../..');
+
+/** A package that the bundle does not contain as it was published. */
+type DependencyPatch = {
+  readonly name: string;
+  /** The version that the patch was checked against. The build fails on any other. */
+  readonly version: string;
+  /** What to check again after an update. */
+  readonly replaces: string;
+  readonly hooks?: readonly ((build: PluginBuild) => void)[];
+  readonly alias?: Readonly<Record<string, string>>;
+  readonly define?: Readonly<Record<string, string>>;
+};
+
+/** To measure what a patch saves, remove it and build again. `npm run bench -- ink` does that for Ink's modules. */
+export const dependencyPatches: readonly DependencyPatch[] = [
+  {
+    // Ink's own modules use more CPU, and redraw whole lines.
+    name: 'ink',
+    version: '8.0.0',
+    replaces: 'output.js and log-update.js with src/ui/ink, and devtools.js with a stub',
+    hooks: [replaceInkModules, stubInkDevtools],
+  },
+  {
+    // Ink must measure text as etcdoc does.
+    name: 'string-width',
+    version: '8.3.0',
+    replaces: 'the whole package with src/ui/ink/string-width.ts',
+    alias: { 'string-width': join(root, 'src/ui/ink/string-width.ts') },
+  },
+  {
+    // Node.js cannot `require` Ink, and a box for each cell costs CPU in every frame.
+    name: 'ink-table',
+    version: '3.1.0',
+    // patch-package applies this patch after the install, and only warns about another version.
+    replaces: 'its module format, column padding and borderless rows (see patches/)',
+  },
+  {
+    // The bundle would otherwise contain the development build too.
+    name: 'react',
+    version: '19.3.1',
+    replaces: 'NODE_ENV with a constant that selects the production build',
+    define: { 'process.env.NODE_ENV': '"production"' },
+  },
+  {
+    name: 'undici',
+    version: '8.12.4',
+    replaces: 'client-h2.js and lib/web with stubs, and esbuildDetection with a constant',
+    hooks: [stubUndiciModules],
+    // This omits the experimental HTTP parser, as in Node's own build.
+    define: { esbuildDetection: 'true' },
+  },
+  {
+    name: '@kubernetes/client-node',
+    version: '2.0.2',
+    replaces:
+      'the API clients, HTTP stack and auth providers that config.js imports with stubs, and login.ts replaces its private execAuth.execFn',
+    hooks: [stubKubernetesImports],
+  },
+  {
+    name: 'ws',
+    version: '8.23.4',
+    replaces: 'the WS_NO_* variables with constants, so that it loads no native addons from disk',
+    define: { 'process.env.WS_NO_BUFFER_UTIL': 'true', 'process.env.WS_NO_UTF_8_VALIDATE': 'true' },
+  },
+];
+
+const patchPlugin: Plugin = {
+  name: 'dependency-patches',
+  setup(build) {
+    build.onStart(() => ({ errors: listVersionMismatches(readInstalledVersion).map((text) => ({ text })) }));
+    for (const hook of dependencyPatches.flatMap(({ hooks = [] }) => hooks)) hook(build);
+  },
+};
+
+/** The esbuild options that check the versions and apply the patches. */
+export const patchOptions = {
+  plugins: [patchPlugin],
+  alias: Object.fromEntries(dependencyPatches.flatMap(({ alias = {} }) => Object.entries(alias))),
+  define: Object.fromEntries(dependencyPatches.flatMap(({ define = {} }) => Object.entries(define))),
+} satisfies BuildOptions;
+
+/** Returns an error message for each patched package whose installed version was not checked. */
+export function listVersionMismatches(getVersion: (name: string) => string): readonly string[] {
+  return dependencyPatches.flatMap(({ name, version, replaces }) => {
+    const installed = getVersion(name);
+    if (installed === version) return [];
+    return [
+      `${name} ${installed} is installed, but its patch was checked against ${version}. The patch replaces ${replaces}. ` +
+        'Check that it still works, then update the version in scripts/build/dependency-patches.ts.',
+    ];
+  });
+}
+
+/** Returns the file in src/ui/ink that replaces one of Ink's own imports, if there is one. */
+export function findInkReplacement(specifier: string, importer: string): string | undefined {
+  const name = inkModulePattern.exec(specifier)?.[1];
+  if (name === undefined || !isInkModule(importer)) return undefined;
+  return join(root, `src/ui/ink/${name}.ts`);
+}
+
+const inkModulePattern = /^\.\/(output|log-update)\.js$/;
+
+const isInkModule = (path: string): boolean => /\/node_modules\/ink\/build\/[^/]+$/.test(path);
+
+function readInstalledVersion(name: string): string {
+  return JSON.parse(readFileSync(join(root, 'node_modules', name, 'package.json'), 'utf8')).version;
+}
+
+function replaceInkModules({ onResolve }: PluginBuild): void {
+  onResolve({ filter: inkModulePattern }, ({ path, importer }) => {
+    const replacement = findInkReplacement(path, importer);
+    return replacement === undefined ? undefined : { path: replacement };
+  });
+}
+
+/** Ink's React DevTools bridge imports an optional package that is not installed, which would fail the build. */
+function stubInkDevtools({ onLoad }: PluginBuild): void {
+  onLoad({ filter: /\/node_modules\/ink\/build\/devtools\.js$/ }, () => ({ contents: 'export {};' }));
+}
+
+/** Drops the half of undici that handles bodies, forms and HTTP/2. Scrapes only need GET over HTTP/1. */
+function stubUndiciModules({ onLoad }: PluginBuild): void {
+  onLoad({ filter: /\/undici\/lib\/(dispatcher\/client-h2|web\/.*)\.js$/ }, () => ({
+    contents: 'module.exports = {};',
+  }));
+}
+
+/**
+ * Keeps only the kubeconfig and login code of the Kubernetes client. etcdoc uses neither the generated API clients nor
+ * their HTTP stack, and kubectl has dropped the auth providers or etcdoc does not refresh them.
+ */
+function stubKubernetesImports({ onResolve, onLoad }: PluginBuild): void {
+  const unused = /^(undici|\.\/(gen\/index|middleware|(azure|gcp|oidc)_auth)\.js)$/;
+  onResolve({ filter: unused }, ({ importer }) =>
+    importer.endsWith('/@kubernetes/client-node/dist/config.js')
+      ? { path: 'unused', namespace: 'kubernetes' }
+      : undefined,
+  );
+  // The build fails if a later version imports a name that is not listed here.
+  const names = [
+    ...['AzureAuth', 'GoogleCloudPlatformAuth', 'OpenIDConnectAuth'],
+    ...['Agent', 'ProxyAgent', 'ServerConfiguration', 'createConfiguration', 'setHeaderMiddleware'],
+  ];
+  onLoad({ filter: /.*/, namespace: 'kubernetes' }, () => ({
+    contents: `class Unused { isAuthProvider() { return false; } } export { ${names.map((name) => `Unused as ${name}`)} };`,
+  }));
+}

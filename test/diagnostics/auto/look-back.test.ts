@@ -1,0 +1,137 @@
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import { encodeProtobufObject } from '../../../lab/clients/kubernetes-object.ts';
+import { encodeMessage } from '../../../lab/clients/protobuf.ts';
+import { encodeWal, type WalRecordSpec } from '../../../lab/files/write-wal.ts';
+import { parseLogEvents, readLogPast } from '../../../src/diagnostics/look-back/read-log-past.ts';
+import { readWalPast } from '../../../src/diagnostics/look-back/read-wal-past.ts';
+import { sumBy } from '../../../src/util/math.ts';
+import { makeTempDirectory } from '../log-files.ts';
+
+const signal = new AbortController().signal;
+
+describe('the log', () => {
+  const now = Date.now();
+  const toLine = (secondsAgo: number, msg: string, fields = {}) => {
+    const ts = new Date(now - secondsAgo * 1000).toISOString();
+    return `${JSON.stringify({ level: 'info', ts, caller: 'raft/node.go:1', msg, ...fields })}\n`;
+  };
+  const toElection = (secondsAgo: number, author = 'abc') =>
+    toLine(secondsAgo, `raft.node: ${author} elected leader def at term ${1000 - secondsAgo}`);
+  function read(text: string) {
+    const logs = [{ files: join(makeTempDirectory({ 'etcd.log': text }), 'etcd.log') }];
+    return readLogPast({ location: { root: '/', clientPorts: [], logs }, memberId: 'abc' }, now, signal);
+  }
+
+  test('has every election of the window, wherever its line is', async () => {
+    const seconds = fc.uniqueArray(fc.integer({ min: 1, max: 999 }), { minLength: 1, maxLength: 20 });
+    const property = fc.asyncProperty(seconds, fc.integer({ min: 0, max: 3000 }), async (ages, padding) => {
+      const lines = Array.from({ length: 1000 }, (_, index) => {
+        const age = 1000 - index;
+        return ages.includes(age) ? toElection(age) : toLine(age, 'apply request', { key: 'x'.repeat(padding) });
+      });
+      const { from, events } = await read(lines.join(''));
+      expect(from).toBe(now - 900_000);
+      const expected = ages.filter((age) => age <= 900).sort((a, b) => b - a);
+      expect(events.map(({ at }) => (now - at) / 1000)).toEqual(expected);
+    });
+    await fc.assert(property, { numRuns: 10 });
+  });
+
+  test('reaches only as far as its first line', async () => {
+    expect((await read(toLine(100, 'compacted') + toElection(50))).from).toBe(now - 100_000);
+  });
+
+  test("is not used if it is another member's, and only in part after a restore", async () => {
+    await expect(read(toElection(50, 'fff'))).rejects.toThrow("another server's");
+    expect((await read(toElection(80, 'fff') + toElection(50))).events).toHaveLength(1);
+  });
+
+  test.each(['3.4-text', '3.4', '3.5', '3.6', '3.7'])('of etcd %s has events', (release) => {
+    const text = readFileSync(join(import.meta.dirname, `../../fixtures/server-logs/${release}.txt`), 'utf8');
+    const kinds = parseLogEvents(text.split('\n')).events.map(({ kind }) => kind);
+    expect(kinds).toEqual(expect.arrayContaining(['start', 'leader', 'leader-lost', 'peer-closed', 'slow-fsync']));
+  });
+
+  test('is parsed without an error, whatever its lines say', () => {
+    const word = fc.constantFrom(
+      'raft.node:',
+      'lost leader',
+      'at term',
+      'peer',
+      'became',
+      'inactive',
+      'alarm',
+      '9'.repeat(30),
+    );
+    const messages = fc.array(fc.array(fc.oneof(word, fc.string())).map((words) => words.join(' ')));
+    fc.assert(
+      fc.property(messages, (texts) => {
+        const { events } = parseLogEvents(texts.map((text) => toLine(1, text).trimEnd()));
+        expect(events.every(({ term = 0, at }) => Number.isSafeInteger(term) && at === now - 1000)).toBe(true);
+      }),
+    );
+  });
+});
+
+describe('the WAL', () => {
+  const until = Math.floor(Date.now() / 1000) * 1000;
+  function put(secondsAgo: number | undefined, writer = 'kubelet'): Buffer {
+    const managers = secondsAgo === undefined ? [] : [{ name: writer, seconds: until / 1000 - secondsAgo }];
+    const pod = encodeProtobufObject({ kind: 'Pod', name: 'web', managers, data: { password: 'hunter2' } });
+    const request = encodeMessage([
+      [1, '/registry/pods/shop/web'],
+      [2, pod],
+    ]);
+    return Buffer.from(encodeMessage([[4, request]]));
+  }
+  const announce = (id: string) =>
+    Buffer.from(
+      encodeMessage([
+        [1, 7],
+        [3, `/0/members/${id}/attributes`],
+      ]),
+    );
+  function read(entries: readonly (Buffer | 'election')[]) {
+    const walDir = join(makeTempDirectory({}), 'wal');
+    mkdirSync(walDir);
+    let term = 2;
+    const records = entries.map((data, index): WalRecordSpec => {
+      if (data === 'election') term += 1;
+      return { entry: index + 1, term, ...(data !== 'election' && { data }) };
+    });
+    writeFileSync(join(walDir, '0000000000000000-0000000000000001.wal'), encodeWal(records).bytes);
+    return readWalPast({ dataDir: '', walDir }, { until, lastIndex: entries.length, skipNodes: false, signal });
+  }
+  const listPuts = (fromAge: number, toAge: number, perSecond = 1) =>
+    Array.from({ length: fromAge - toAge }, (_, index) => Array<Buffer>(perSecond).fill(put(fromAge - index))).flat();
+
+  test('has elections and starts with the time before them, and no value', async () => {
+    const past = await read([...listPuts(2000, 100), 'election', announce('abc'), ...listPuts(60, 0)]);
+    expect(past.events).toEqual([
+      { kind: 'election', at: until - 101_000, term: 3 },
+      { kind: 'restart', at: until - 101_000, memberId: 'abc' },
+    ]);
+    expect(past.ticks[0]?.[0]).toBeGreaterThanOrEqual(until - 900_000);
+    expect(past.ticks[0]?.[0]).toBeLessThan(until - 860_000);
+    expect(JSON.stringify(past)).not.toContain('hunter2');
+  });
+
+  test('counts every write, and estimates the writers of a heavy load', async () => {
+    const { ticks, writers } = await read([...listPuts(40, 20), ...listPuts(20, 0, 500)]);
+    expect(sumBy(ticks, ([, writes]) => writes)).toBeGreaterThan(10_000 - 32);
+    const last = writers.at(-1);
+    expect(last).toMatchObject({ seconds: 10, isEstimate: true, writers: [{ writer: 'kubelet' }] });
+    expect(Math.abs((last?.writers[0]?.puts ?? 0) / 5000 - 1)).toBeLessThan(0.15);
+  });
+
+  test.each([
+    ['has no timestamps', Array<Buffer>(100).fill(put(undefined)), 'no recent timestamps'],
+    ['has only old timestamps', [...listPuts(500, 400), put(undefined)], 'no recent timestamps'],
+    ['is ahead of the clock', listPuts(100, -200), 'ahead'],
+  ])('is not used if it %s', async (_, entries, reason) => {
+    await expect(read(entries)).rejects.toThrow(reason);
+  });
+});
