@@ -1,8 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { makeClusterView, makeMemberView } from '../../lab/samples/views.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
+import { buildBrief } from '../../src/report/check/brief.ts';
 import { formatTerminalReport } from '../../src/report/check-text.ts';
 import { measureWidth } from '../../src/text/width.ts';
+import { makeView, simulateSamples } from '../model/causes/views.ts';
 import { replayUntil } from '../ui/replay/replay.ts';
 import { scenarios } from '../ui/scenarios.ts';
 
@@ -52,3 +54,10 @@ test('a finished restart is not shown as a state', () =>
   expect(formatLines(makeClusterView([makeMemberView('b', { health: 'RESTARTED' })]))).toContainEqual(
     expect.stringMatching(/^b +\w+ +ok /),
   ));
+
+test('a check with only one metrics page says that it measured no rates', () => {
+  const report = (seconds: number) =>
+    buildBrief(makeView(simulateSamples(seconds, () => ({}))), { failOn: 'critical' }).text;
+  expect(report(0)).toMatch(/^HEALTHY: .* no latency or rate could be measured/);
+  expect(report(2)).toMatch(/^HEALTHY: 3\/3 members up/);
+});

@@ -6,7 +6,7 @@ import { formatStep, type Step } from '../../../src/model/core/step.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { lex } from '../../source-lexer.ts';
 import { getCommand } from '../steps.ts';
-import { incidents } from './incidents.ts';
+import { causeCases } from './cases/cases.ts';
 import { replayForDistributions } from './views.ts';
 
 /** Words that indicate a potentially destructive step. */
@@ -174,7 +174,7 @@ const listStepLists = ({ causes, findings }: ClusterView): readonly (readonly St
 
 const unstarted = { name: '', clientUrls: [], status: false, page: false, learner: true } as const;
 const risky = ['quorum-lost', 'learner-stalled', 'cluster-mismatch', 'partition', 'member-down'] as const;
-const replays = [...risky.flatMap((id) => incidents[id]), [sampleCluster(0, { d: unstarted })]].map(
+const replays = [...risky.flatMap((id) => causeCases[id]), [sampleCluster(0, { d: unstarted })]].map(
   replayForDistributions,
 );
 

@@ -1,3 +1,4 @@
+import { expect } from 'vitest';
 import {
   countRoundTrips,
   type MemberPlan,
@@ -5,12 +6,16 @@ import {
   type Page,
   type SamplePlan,
   sampleCluster,
+  startTimeMs,
   toMemberId,
 } from '../../../lab/samples/samples.ts';
+import { formatStep } from '../../../src/model/core/step.ts';
 import { createMonitor, type MonitorOptions } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
+import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import type { Cause } from '../../../src/model/view/cause.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
+import { toStepTexts } from '../steps.ts';
 
 /** Returns, for a given second, how the members differ from three healthy ones. */
 export type MemberPlans = (seconds: number) => Readonly<Record<string, MemberPlan | 'down' | 'hung' | 'gone'>>;
@@ -101,3 +106,33 @@ export const makePeersPage = (seconds: number, active: Readonly<Record<string, n
 export const planAll =
   (planMember: (seconds: number) => MemberPlan): MemberPlans =>
   (seconds) => ({ a: planMember(seconds), b: planMember(seconds), c: planMember(seconds) });
+
+/** `wanted` is the first cause, as `summarizeCauses` writes it. */
+export type OnlyCauseCase = [situation: string, seconds: number, plans: MemberPlans, wanted: string];
+
+/** Asserts that this cause comes first, and that no cause with another id is above info. */
+export function expectOnlyCause(view: ClusterView, wanted: string): void {
+  const serious = listSeriousCauses(view);
+  expect(summarizeCauses(serious)[0]).toBe(wanted);
+  expect(new Set(serious.map(({ cause }) => cause)).size).toBe(1);
+}
+
+export const findFinding = (view: ClusterView, id: string) => view.findings.find(({ check }) => check === id);
+
+export function formatStatusLine(view: ClusterView): string {
+  const { badge, headline } = getDiagnosis(view);
+  return `${badge.label} ${headline}`;
+}
+
+export const healthyLine = /^HEALTHY /;
+
+export const formatFirstSteps = (view: ClusterView) => toStepTexts(getDiagnosis(view).do).join('\n');
+
+export const makeStartTime = (seconds: number): Page => ({ process_start_time_seconds: startTimeMs / 1000 + seconds });
+
+export const summarizeFirstCause = ({ causes: [cause] }: ClusterView) => [
+  cause?.headline,
+  cause?.do[0] && formatStep(cause.do[0]),
+];
+
+export const summarizeFirstCauseOf = (samples: readonly ClusterSample[]) => summarizeFirstCause(makeView(samples));

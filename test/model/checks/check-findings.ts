@@ -34,3 +34,6 @@ export const sampleEvery = (
   Array.from({ length: Math.floor(seconds / step) + 1 }, (_, i) =>
     sampleCluster(i * step, plan(i * step), { interval: step, ...samplePlan }),
   );
+
+export const makeSamples = (count: number, plan: (seconds: number) => Parameters<typeof sampleCluster>[1], step = 2) =>
+  Array.from({ length: count }, (_, i) => sampleCluster(i * step, plan(i * step)));

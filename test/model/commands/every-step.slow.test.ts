@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { type DistributionId, distributionProfiles } from '../../../src/model/commands/distributions.ts';
 import { type CommandStep, formatStep, type Step } from '../../../src/model/core/step.ts';
 import { type CauseId, causeIds } from '../../../src/model/view/cause.ts';
-import { incidents } from '../causes/incidents.ts';
+import { causeCases } from '../causes/cases/cases.ts';
 import { replayForDistributions } from '../causes/views.ts';
 import { listCalledPrograms, programs } from './programs.ts';
 
@@ -73,7 +73,7 @@ type Printed = { readonly id: CauseId; readonly steps: readonly Step[] };
 /** The steps of every cause, by distribution. The key undefined stands for an unknown distribution. */
 const printed = new Map([undefined, ...ids].map((id): [DistributionId | undefined, Printed[]] => [id, []]));
 for (const id of causeIds) {
-  for (const samples of incidents[id]) {
+  for (const samples of causeCases[id]) {
     const viewOn = replayForDistributions(samples);
     for (const [distribution, causes] of printed)
       for (const { cause, next } of viewOn(distribution, distribution === undefined ? connection : {}).causes)

@@ -19,7 +19,7 @@ import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { type CauseId, causeIds } from '../../../src/model/view/cause.ts';
 import { retargetSamples } from '../../scenarios/retarget-samples.ts';
 import { runWithShortTimings } from '../../scenarios/with-short-timings.ts';
-import { incidents } from '../causes/incidents.ts';
+import { causeCases } from '../causes/cases/cases.ts';
 import { makeView } from '../causes/views.ts';
 import { getCommand } from '../steps.ts';
 import { listCalledPrograms, programs } from './programs.ts';
@@ -139,7 +139,7 @@ describe.each(['3.4', '3.5'] as const)('with etcd and etcdctl %s', (version) => 
   }
 
   test.each(causeIds)('the commands of %s run as printed', async (id) => {
-    for (const samples of incidents[id]) {
+    for (const samples of causeCases[id]) {
       let commands: readonly (string | undefined)[] | undefined = await listCurrentCommands(samples, id);
       const { length } = commands;
       for (let step = 0; step < length; step += 1) {

@@ -9,8 +9,8 @@ import { assessCluster } from '../../../src/model/summary/verdict.ts';
 import { shortenViewNames } from '../../../src/model/view/short-names.ts';
 import { buildCheckReport } from '../../../src/report/check-json.ts';
 import { formatCheckReport } from '../../../src/report/check-text.ts';
-import { incidents } from '../causes/incidents.ts';
-import { withDefaultNames } from '../causes/troubles/same-name.ts';
+import { causeCases } from '../causes/cases/cases.ts';
+import { withDefaultNames } from '../causes/cases/same-name.ts';
 import { makeSlowPage, makeView, planAll, simulateSamples, simulateView } from '../causes/views.ts';
 
 /** The badge label after each sample, without consecutive duplicates. */
@@ -82,7 +82,7 @@ test('hides minor findings while a member is down', () => {
 });
 
 test('check has the same headline as top for every cause, after one verdict', () => {
-  for (const samples of Object.values(incidents).flat()) {
+  for (const samples of Object.values(causeCases).flat()) {
     const view = makeView(samples);
     const [, verdict, rest = ''] = /^([A-Z ]+)[^:]*: (.*)/s.exec(formatCheckReport(view, { failOn: 'critical' })) ?? [];
     const { headline, badge } = getDiagnosis(shortenViewNames(view));

@@ -1,0 +1,43 @@
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { watchSamples } from '../../../../lab/samples/watch-recording.ts';
+import { planRescue } from '../../../../src/actions/model/rescue.ts';
+import { readSamples } from '../../../../src/collector/recording/read-samples.ts';
+import { formatStep } from '../../../../src/model/core/step.ts';
+import { getDiagnosis } from '../../../../src/model/summary/diagnosis.ts';
+
+const replay = async (name: string) =>
+  (await watchSamples(readSamples(join(import.meta.dirname, `../../../fixtures/troubles/${name}.ndjson.gz`)), 'screen'))
+    .views;
+
+test.each([
+  ['defrag-by-cron', /is being defragmented/, /^Wait for it/, /NO WRITES|client port|MTU/],
+  ['snapshot-loop', /needs a snapshot of 19M, but sending it keeps failing/, /proxy or tunnel/, /firewall/],
+  ['login-per-request', /^m1 is busy with password logins/, /reuse the token/, /slow disk|network/],
+  ['quota-differs', /smaller quota \(32M\).* is full/, /--quota-backend-bytes=134217728/, /rescue/],
+  ['learner-gets-no-entry', /^Learner m4 is not catching up\.$/, /logs/, /powered off|Kill|up: .*MTU/],
+  [
+    'disk-stalls',
+    /^m1 works now, but its fsync stalled 3 times, most recently/,
+    /Move other I\/O/,
+    /too few members|MTU/,
+  ],
+])('%s: the cause is the headline, and wrong advice never appears', async (name, headline, firstStep, wrong) => {
+  const diagnoses = (await replay(name)).map(getDiagnosis);
+  expect(formatStep(diagnoses.findLast((one) => headline.test(one.headline))?.do[0] ?? '')).toMatch(firstStep);
+  const texts = new Set(diagnoses.flatMap((one) => [one.badge.label, one.headline, ...one.do.map(formatStep)]));
+  expect([...texts].filter((text) => wrong.test(text))).toEqual([]);
+});
+
+test('rescue refuses when only a larger quota can help', async () => {
+  const plans = (await replay('quota-differs')).slice(-1).map((view) => planRescue(view));
+  expect(plans).toMatchObject([{ reason: expect.stringContaining('smaller quota') }]);
+});
+
+test('the waits of a member at its CPU limit are not blamed on its disk, also after the limit is removed', async () => {
+  const headlines = (await replay('cpu-limit-on-field-disks')).map((view) => getDiagnosis(view).headline);
+  for (const name of ['cp-1', 'cp-2', 'cp-3'])
+    expect(headlines).toContainEqual(expect.stringMatching(new RegExp(`^${name} is (probably )?starved of CPU`)));
+  // In one sample, the member does not run at all, so the kernel counts no throttling.
+  expect(headlines.filter((headline) => /slow disk|commits slowly/.test(headline)).length).toBeLessThanOrEqual(1);
+});
