@@ -44,11 +44,6 @@ export type NodeMaintenance = {
 export const isStillDown = ({ downAt, backAt, isUnconfirmed }: NodeMaintenance): boolean =>
   downAt !== undefined && backAt === undefined && !isUnconfirmed;
 
-/** Whether the member responds again, but its restart is unconfirmed or its node still has the old boot id. */
-export function isRebootInDoubt({ isUnconfirmed, backAt, hasRebooted, isUpgrade }: Partial<NodeMaintenance>): boolean {
-  return !isUpgrade && (isUnconfirmed === true || (backAt !== undefined && hasRebooted === false));
-}
-
 export const isMaintenanceOpen = (record: NodeMaintenance): boolean =>
   record.uncordonedAt === undefined || isStillDown(record);
 

@@ -2,13 +2,9 @@ import { formatDuration, joinLabels, plural } from '../../util/format.ts';
 import { capitalize } from '../../util/strings.ts';
 import { formatClock, hourMs } from '../../util/time.ts';
 import { timings } from '../core/timings.ts';
-import {
-  bootReportMs,
-  getDowntimeSeconds,
-  isMaintenanceOpen,
-  type NodeMaintenance,
-} from '../history/node-maintenance.ts';
+import { bootReportMs, getDowntimeSeconds, isMaintenanceOpen } from '../history/node-maintenance.ts';
 import { sumWriteOutage } from '../history/write-availability.ts';
+import { addPhase, getDoneWork, type NodeSteps } from '../view/nodes/node-phase.ts';
 import { isVoter } from '../view/quorum.ts';
 import { hasOnlyMetrics } from '../view/service.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
@@ -19,7 +15,7 @@ export type RollingMaintenance = {
   /** Set once all voters are done, or after `idleMs` without a step. */
   readonly endedAt?: number | undefined;
   /** The latest steps, by member id. */
-  readonly steps: ReadonlyMap<string, NodeMaintenance>;
+  readonly steps: ReadonlyMap<string, NodeSteps>;
   /** The voters that were maintained and uncordoned, and whose nodes are back. */
   readonly done: readonly MemberView[];
   /** The recommended next voter. */
@@ -28,7 +24,7 @@ export type RollingMaintenance = {
   readonly doubt?: string | undefined;
   readonly isComplete: boolean;
   /** The steps that etcdoc did not watch. */
-  readonly unseen: readonly NodeMaintenance[];
+  readonly unseen: readonly NodeSteps[];
 };
 
 /**
@@ -41,15 +37,13 @@ const idleMs = 15 * 60_000;
 export function findRecentMaintenance(view: ClusterView): RollingMaintenance | undefined {
   const voters = view.members.filter(isVoter);
   const { nodeSteps = [] } = view;
-  const isNotBack = ({ memberId, isUnconfirmed }: NodeMaintenance) =>
-    isUnconfirmed && voters.some(({ id, shortfall }) => id === memberId && shortfall);
   // Ignore a cordon that was reverted before anything happened.
-  const observed = nodeSteps.filter((entry) => isMaintenanceOpen(entry) || isFinished(entry) || isNotBack(entry));
+  const observed = nodeSteps.filter(({ phase }) => phase.kind !== 'reverted');
   const inferred = listUnseenSteps(voters, observed);
   const all = [...inferred, ...observed].sort((a, b) => a.seenAt - b.seenAt);
   const { steps, since, lastAt, previous } = findLastWindow(all, voters, view.at);
   const finished = voters.filter(({ id }) => isFinished(steps.get(id)));
-  const done = finished.filter(({ shortfall }) => shortfall === undefined);
+  const done = finished.filter(({ id }) => steps.get(id)?.phase.kind === 'done');
   const isComplete = done.length === voters.length && ![...steps.values()].some(isMaintenanceOpen);
   const endsAt = isComplete ? lastAt : lastAt + idleMs;
   if (steps.size === 0 || view.at > (finished.length === voters.length ? lastAt : endsAt) + idleMs) return undefined;
@@ -67,15 +61,15 @@ export function findRecentMaintenance(view: ClusterView): RollingMaintenance | u
 }
 
 /** `previous` has the steps of the window before this one. */
-type Window = Pick<RollingMaintenance, 'since' | 'steps'> & { readonly previous: readonly NodeMaintenance[] };
+type Window = Pick<RollingMaintenance, 'since' | 'steps'> & { readonly previous: readonly NodeSteps[] };
 
 function findLastWindow(
-  all: readonly NodeMaintenance[],
+  all: readonly NodeSteps[],
   voters: readonly MemberView[],
   now: number,
 ): Window & { readonly lastAt: number } {
-  const steps = new Map<string, NodeMaintenance>();
-  let previous: readonly NodeMaintenance[] = [];
+  const steps = new Map<string, NodeSteps>();
+  let previous: readonly NodeSteps[] = [];
   let [since, lastAt] = [0, Number.NEGATIVE_INFINITY];
   for (const node of all) {
     const beganAt = node.cordonedAt ?? node.seenAt;
@@ -134,20 +128,14 @@ function explainPossiblyDone(view: ClusterView, member: MemberView, window: Doub
   return startedAt === undefined ? 'its etcd reports no uptime' : `its etcd started at ${formatClock(startedAt)}`;
 }
 
-function describeEarlierStep(
-  step: NodeMaintenance,
-  { since, previous, isNewWindow }: DoubtContext,
-): string | undefined {
+function describeEarlierStep(step: NodeSteps, { since, previous, isNewWindow }: DoubtContext): string | undefined {
   const { backAt = step.seenAt, hasRebooted } = step;
   const isRecent = !isNewWindow && (previous.at(-1)?.uncordonedAt ?? 0) > since - idleMs;
   return isRecent ? `it was ${hasRebooted ? 'rebooted' : 'maintained'} at ${formatClock(backAt)}` : undefined;
 }
 
 /** If etcdoc saw a maintenance begin, only recent reboots belong to it. Counting an unrelated one would skip a node. */
-function listUnseenSteps(
-  voters: readonly MemberView[],
-  observed: readonly NodeMaintenance[],
-): readonly NodeMaintenance[] {
+function listUnseenSteps(voters: readonly MemberView[], observed: readonly NodeSteps[]): readonly NodeSteps[] {
   const unseen = inferUnseenSteps(voters, observed);
   const [first] = observed;
   if (first === undefined || wasSeenLate(first)) return unseen;
@@ -171,21 +159,10 @@ export function findActiveMaintenance(view: ClusterView): RollingMaintenance | u
   return maintenance?.endedAt === undefined ? maintenance : undefined;
 }
 
-const isFinished = (steps: NodeMaintenance | undefined): boolean =>
-  steps !== undefined &&
-  !isMaintenanceOpen(steps) &&
-  (steps.backAt !== undefined || steps.isUpgrade === true || neededNoRestart(steps));
+/** Whether the node's work is over, although the node itself can still be starting. */
+const isFinished = (steps: NodeSteps | undefined): boolean => getDoneWork(steps) !== undefined;
 
-/** Whether the node was drained and then uncordoned, although nothing kept it from a reboot. */
-const neededNoRestart = ({
-  drainedAt,
-  downAt,
-  backAt,
-  returnedAt,
-  wasInterrupted,
-  isUpgrade,
-}: NodeMaintenance): boolean =>
-  drainedAt !== undefined && (downAt ?? backAt ?? returnedAt) === undefined && !wasInterrupted && !isUpgrade;
+const neededNoRestart = (steps: NodeSteps): boolean => getDoneWork(steps) === 'drain';
 
 const withoutRestart = 'uncordoned without a restart';
 
@@ -239,11 +216,11 @@ export function describeWork({ steps, isComplete }: RollingMaintenance): string 
 }
 
 /** Whether the node went down before etcdoc saw its cordon. That is normal after the reboot of etcdoc's own node. */
-const wasSeenLate = ({ seenAt, backAt = seenAt, wasAlreadyDown }: NodeMaintenance): boolean =>
+const wasSeenLate = ({ seenAt, backAt = seenAt, wasAlreadyDown }: NodeSteps): boolean =>
   wasAlreadyDown === true || backAt < seenAt;
 
 /** Returns a finished step for each reboot that etcdoc did not watch, oldest first. */
-function inferUnseenSteps(voters: readonly MemberView[], observed: readonly NodeMaintenance[]): NodeMaintenance[] {
+function inferUnseenSteps(voters: readonly MemberView[], observed: readonly NodeSteps[]): NodeSteps[] {
   const [first] = observed;
   const lateStep = first && wasSeenLate(first) ? first : undefined;
   const steps = voters.flatMap((member) => {
@@ -254,20 +231,20 @@ function inferUnseenSteps(voters: readonly MemberView[], observed: readonly Node
       // The kubelet can report the boot before it starts etcd.
       const backAt = at === last ? Math.min(Math.max(at, startedAt), at + timings.rebootSeconds * 1000) : at;
       const hasRebooted = rebootedAt === undefined ? undefined : true;
-      return { memberId, node: label, seenAt: at, backAt, uncordonedAt: backAt, hasRebooted };
+      return addPhase({ memberId, node: label, seenAt: at, backAt, uncordonedAt: backAt, hasRebooted }, member);
     });
   });
   return steps.sort((a, b) => a.seenAt - b.seenAt);
 }
 
 /** Whether a restart at this time belongs to a maintenance whose cordon was seen. */
-function covers(step: NodeMaintenance, at: number): boolean {
+function covers(step: NodeSteps, at: number): boolean {
   const { seenAt, cordonedAt = wasSeenLate(step) ? -Infinity : seenAt, uncordonedAt = Infinity } = step;
   return at >= cordonedAt && at <= uncordonedAt + bootReportMs;
 }
 
 /** A start of etcd is weaker evidence than a reboot event, so it counts only if it fits a rolling maintenance. */
-function findRollingRestart(member: MemberView, voters: readonly MemberView[], { seenAt, memberId }: NodeMaintenance) {
+function findRollingRestart(member: MemberView, voters: readonly MemberView[], { seenAt, memberId }: NodeSteps) {
   if (member.id === memberId) return undefined;
   const { startedAt = seenAt } = member.unseenRestart ?? {};
   const others = voters.filter((other) => other !== member);

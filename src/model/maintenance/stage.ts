@@ -2,19 +2,13 @@ import { formatDuration, formatInteger, joinLabels, joinNames, plural } from '..
 import { capitalize } from '../../util/strings.ts';
 import { formatClock, hourMs } from '../../util/time.ts';
 import { isPresent } from '../core/step.ts';
-import { getDowntimeSeconds, isRebootInDoubt, isStillDown, type NodeMaintenance } from '../history/node-maintenance.ts';
+import { getDowntimeSeconds, type NodeMaintenance } from '../history/node-maintenance.ts';
 import { hasResponded, isReconnecting } from '../sample/access.ts';
 import type { PodScanSample } from '../sample/kubernetes-sample.ts';
 import { isUnavailable } from '../view/members/member-state.ts';
+import { getDoneWork, type NodeSteps } from '../view/nodes/node-phase.ts';
 import { describeShortfall, isOverdue, type NodeShortfall } from '../view/nodes/node-return.ts';
-import {
-  findOpenMaintenance,
-  findShortfallAfterReboot,
-  formatRebootDowntime,
-  formatRebootProgress,
-  isDrainUnfinished,
-  isRebooting,
-} from '../view/nodes/reboots.ts';
+import { findOpenMaintenance, formatRebootDowntime, formatRebootProgress, isRebooting } from '../view/nodes/reboots.ts';
 import { listMissingVoters } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import { type DrainAssessment, getDrain } from './can-drain.ts';
@@ -85,36 +79,60 @@ function findStage(view: ClusterView): MaintenanceStage | undefined {
     const steps = findOpenMaintenance(view, member);
     return steps ? [{ member, steps }] : [];
   });
-  const current = inProgress.find(({ steps }) => isStillDown(steps)) ?? inProgress[0];
+  const current = inProgress.find(({ steps }) => steps.phase.kind === 'down') ?? inProgress[0];
   if (current === undefined) return describeBetweenNodes(view, maintenance);
-  const context = { view, next: maintenance.next, ...current };
-  if (isStillDown(current.steps)) return describeWhileDown(context);
-  const shortfall = findShortfallAfterReboot(current.member, current.steps);
-  if (shortfall && !isDrainUnfinished(current.member, current.steps))
-    return describeNotBack(view, current.member, shortfall, current.steps);
-  if (!isRebootInDoubt(current.steps))
-    return current.steps.backAt === undefined ? describeBeforeReboot(context) : describeAfterReboot(context);
-  return isDrainUnfinished(current.member, current.steps) ? describeBeforeReboot(context) : describeDoubt(context);
+  return describeNode({ view, next: maintenance.next, ...current });
 }
 
 type NodeContext = {
   readonly view: ClusterView;
   readonly member: MemberView;
-  readonly steps: NodeMaintenance;
+  readonly steps: NodeSteps;
   readonly next: MemberView | undefined;
 };
 
-function describeBeforeReboot({ view, member, steps }: NodeContext): MaintenanceStage {
+/** Returns undefined if the node needs nothing more. */
+function describeNode(context: NodeContext): MaintenanceStage | undefined {
+  const { view, member, steps } = context;
+  const { label } = member;
+  switch (steps.phase.kind) {
+    case 'draining':
+      return describeDrain(context);
+    case 'drained':
+      return describeDrained(context);
+    case 'upgrading':
+      return { headline: `${label} is being upgraded.`, goOn: keepOthersUntil(view, member, 'is uncordoned') };
+    case 'down':
+      return describeWhileDown(context, steps.phase.hasPodsLeft);
+    case 'unconfirmed':
+      return describeDoubt(context, `${label} responds again`, 'no restart is confirmed');
+    case 'etcd-restarted':
+      return describeDoubt(context, `etcd restarted on ${label}`, 'the node has not reported a reboot');
+    case 'not-back':
+      return describeNotBack(context, steps.phase.shortfall);
+    case 'back':
+      return describeAfterReboot(context);
+    case 'done':
+    case 'reverted':
+      return undefined;
+  }
+}
+
+const describeOwnNode = (view: ClusterView, member: MemberView): string | undefined =>
+  isOnlyLocalMember(view, member) ? `This monitor runs on ${member.label} and will stop with it.` : undefined;
+
+function describeDrained({ view, member, steps }: NodeContext): MaintenanceStage {
+  const { label } = member;
+  const blocked = toBlockedSignal(view, getDrain(view, member));
+  const goOn = blocked ?? { ...adviseReboot(view, member, steps), approved: label };
+  return { headline: `${label} is drained.`, detail: describeOwnNode(view, member), goOn };
+}
+
+function describeDrain({ view, member }: NodeContext): MaintenanceStage {
   const { label } = member;
   const { podsLeft = 0, hasAllPods, lastPods = [], evictedAt, podScan } = member.sample.node ?? {};
   const drain = getDrain(view, member);
-  const detail = isOnlyLocalMember(view, member) ? `This monitor runs on ${label} and will stop with it.` : undefined;
-  if (steps.isUpgrade)
-    return { headline: `${label} is being upgraded.`, goOn: keepOthersUntil(view, member, 'is uncordoned') };
-  if (steps.drainedAt !== undefined) {
-    const goOn = toBlockedSignal(view, drain) ?? { ...adviseReboot(view, member, steps), approved: label };
-    return { headline: `${label} is drained.`, detail, goOn };
-  }
+  const detail = describeOwnNode(view, member);
   const state = `${label} is ${evictedAt === undefined ? 'cordoned' : 'being drained'}`;
   const eviction =
     evictedAt && `The last eviction was ${formatDuration(Math.max(0, Math.round((view.at - evictedAt) / 1000)))} ago.`;
@@ -172,12 +190,12 @@ function adviseReboot(view: ClusterView, member: MemberView, steps: NodeMaintena
     : go(`Reboot ${label} now.`);
 }
 
-function describeWhileDown({ view, member, steps }: NodeContext): MaintenanceStage {
+function describeWhileDown({ view, member, steps }: NodeContext, hasPodsLeft: boolean): MaintenanceStage {
   const { label } = member;
   if (!isRebooting(view, member)) return { headline: `${label} is down.`, goOn: stopUntilBack(view, member) };
   // If the cluster tolerates another failure, the drain gate does not require the minute of uptime.
   const until = view.quorum.voters - 1 > view.quorum.needed ? 'is back and uncordoned' : 'has been back for 1 minute';
-  if (isDrainUnfinished(member, steps)) {
+  if (hasPodsLeft) {
     const down = `${label} has been down ${formatRebootDowntime(view, steps)}`;
     const goOn = keepOthersUntil(view, member, 'is back');
     return { headline: `${down}, and its node is not drained.`, brief: down, goOn };
@@ -191,10 +209,8 @@ function describeWhileDown({ view, member, steps }: NodeContext): MaintenanceSta
 }
 
 /** The kubelet reports a boot up to a minute after etcd is back, so this stage can still turn into a reboot. */
-function describeDoubt({ view, member, steps }: NodeContext): MaintenanceStage {
+function describeDoubt({ view, member }: NodeContext, brief: string, doubt: string): MaintenanceStage {
   const { label } = member;
-  const brief = steps.isUnconfirmed ? `${label} responds again` : `etcd restarted on ${label}`;
-  const doubt = steps.isUnconfirmed ? 'no restart is confirmed' : 'the node has not reported a reboot';
   return {
     headline: `${brief}, but ${doubt}.`,
     brief,
@@ -202,12 +218,7 @@ function describeDoubt({ view, member, steps }: NodeContext): MaintenanceStage {
   };
 }
 
-function describeNotBack(
-  view: ClusterView,
-  member: MemberView,
-  shortfall: NodeShortfall,
-  steps: NodeMaintenance | undefined,
-): MaintenanceStage {
+function describeNotBack({ view, member, steps }: NodeContext, shortfall: NodeShortfall): MaintenanceStage {
   const named = describeShortfall(shortfall, member.label);
   const keep = listKeepOthersForms(view, member);
   const [text = `Fix ${member.label} first.`, ...shorter] = [
@@ -215,7 +226,7 @@ function describeNotBack(
     ...keep.map((form) => `${form}.`),
   ];
   const isRunning = hasResponded(member.sample) || isReconnecting(member.sample);
-  const etcd = `etcd is ${steps?.backAt === undefined ? 'running' : 'back'} on ${member.label}`;
+  const etcd = `etcd is ${steps.backAt === undefined ? 'running' : 'back'} on ${member.label}`;
   return {
     headline: isRunning ? `${etcd}, but ${describeShortfall(shortfall)}.` : `${capitalize(named)}.`,
     brief: capitalize(named),
@@ -242,15 +253,18 @@ function describeAfterReboot({ view, member, steps, next }: NodeContext): Mainte
 
 function describeBetweenNodes(view: ClusterView, maintenance: RollingMaintenance): MaintenanceStage | undefined {
   const { done, next, steps, doubt, unseen } = maintenance;
-  const notBack = view.members.find(({ id, shortfall }) => steps.has(id) && shortfall);
-  if (notBack?.shortfall) return describeNotBack(view, notBack, notBack.shortfall, steps.get(notBack.id));
+  for (const member of view.members) {
+    const own = steps.get(member.id);
+    const stage = own && describeNode({ view, member, steps: own, next });
+    if (stage !== undefined) return stage;
+  }
   if (next === undefined) return undefined;
   const notRestarted = describeNotRestarted(maintenance);
   const count = `${doubt ? 'At least ' : ''}${done.length} of ${view.quorum.voters} nodes ${plural(done, 'is', 'are')} done.`;
   // The operator can also have given up after the first cordon.
   const isOnlyStep = notRestarted !== undefined && done.length === 1;
   const headline = isOnlyStep ? `${notRestarted}.` : count;
-  const notRebooted = done.filter(({ id }) => isRebootInDoubt(steps.get(id) ?? {}));
+  const notRebooted = done.filter(({ id }) => getDoneWork(steps.get(id)) === 'etcd-restart');
   const known = [
     notRebooted.length > 0 && `etcd restarted on ${joinLabels(notRebooted)}, but no reboot was reported`,
     !isOnlyStep && notRestarted,

@@ -1,17 +1,12 @@
 import { getOrCreate } from '../../util/collections.ts';
 import { formatClock } from '../../util/time.ts';
 import { listForms } from '../core/message.ts';
-import {
-  bootReportMs,
-  getDowntimeSeconds,
-  isMaintenanceOpen,
-  isStillDown,
-  type NodeMaintenance,
-} from '../history/node-maintenance.ts';
+import { bootReportMs, getDowntimeSeconds, isMaintenanceOpen } from '../history/node-maintenance.ts';
 import { shiftTimes } from '../history/store/elapsed-time.ts';
 import { isStanding } from '../summary/standing.ts';
 import type { EventEntry } from '../view/finding.ts';
-import { isDrainUnfinished, isRebooting } from '../view/nodes/reboots.ts';
+import { getStepPhase, type NodeSteps } from '../view/nodes/node-phase.ts';
+import { isRebooting } from '../view/nodes/reboots.ts';
 import { getBestCaseMargin } from '../view/quorum.ts';
 import { buildLabel, describeWritePause, formatWholeSeconds, measurePauseSince } from './labels.ts';
 import {
@@ -34,10 +29,9 @@ export type MaintenanceTimeline = {
 type Maintenance = {
   readonly entry: OpenEntry;
   readonly name: string;
-  steps: NodeMaintenance;
+  steps: NodeSteps;
   /** Quorum was lost in some sample, even if the remaining members still reported a leader. */
   lostQuorum?: boolean | undefined;
-  isDrainUnfinished?: boolean | undefined;
   /** The write pause and the leader, as of the member's return. */
   pauseSeconds?: number | undefined;
   leader?: string | undefined;
@@ -54,7 +48,7 @@ export function createMaintenanceTimeline(entries: EntryStore): MaintenanceTimel
       ({ steps }) =>
         (id === undefined || id === steps.memberId) &&
         !steps.isUnplanned &&
-        (isStillDown(steps) || hasJustReturned(steps, view.at)),
+        (steps.phase.kind === 'down' || hasJustReturned(steps, view.at)),
     );
   return {
     update(tick) {
@@ -90,7 +84,7 @@ export function createMaintenanceTimeline(entries: EntryStore): MaintenanceTimel
   };
 }
 
-const toKey = ({ memberId, seenAt }: NodeMaintenance): string => `${memberId} ${seenAt}`;
+const toKey = ({ memberId, seenAt }: NodeSteps): string => `${memberId} ${seenAt}`;
 
 function shiftKeys(maps: readonly Map<string, Maintenance>[], stepMs: number): void {
   for (const map of stepMs === 0 ? [] : maps) {
@@ -100,17 +94,14 @@ function shiftKeys(maps: readonly Map<string, Maintenance>[], stepMs: number): v
   }
 }
 
-const hasJustReturned = ({ backAt, returnedAt }: NodeMaintenance, at: number): boolean =>
-  backAt === at || returnedAt === at;
+const hasJustReturned = ({ backAt, returnedAt }: NodeSteps, at: number): boolean => backAt === at || returnedAt === at;
 
 /** Returns whether the label can change again. */
 function relabelEnded(maintenance: Maintenance, { view }: TimelineTick): boolean {
   const steps = view.nodeSteps?.find((other) => toKey(other) === toKey(maintenance.steps));
   if (steps === undefined) return false;
-  if (steps !== maintenance.steps) {
-    maintenance.steps = steps;
-    maintenance.entry.label = describeMaintenance(maintenance);
-  }
+  maintenance.steps = steps;
+  maintenance.entry.label = describeMaintenance(maintenance);
   return view.at - (maintenance.entry.endedAt ?? 0) <= bootReportMs;
 }
 
@@ -118,17 +109,14 @@ function relabelEnded(maintenance: Maintenance, { view }: TimelineTick): boolean
 function abandonMaintenance({ entry, name, steps }: Maintenance, { view, moment }: TimelineTick): void {
   entry.endedAt = view.at;
   if (!moment.member(steps.memberId)) entry.label = buildLabel(`${name} cordoned and removed`, []);
-  else if (isStillDown(steps))
+  else if (steps.phase.kind === 'down')
     entry.label = { ...buildLabel(`${name} did not come back`, []), span: getDownSpan(steps, view.at) };
 }
 
-function updateMaintenance(state: Maintenance, steps: NodeMaintenance, { view, moment }: TimelineTick): void {
+function updateMaintenance(state: Maintenance, steps: NodeSteps, { view, moment }: TimelineTick): void {
   const { entry } = state;
   state.steps = steps;
-  state.lostQuorum ||= isStillDown(steps) && getBestCaseMargin(view.quorum) < 0;
-  state.isDrainUnfinished = view.members.some(
-    (member) => member.id === steps.memberId && isDrainUnfinished(member, steps),
-  );
+  state.lostQuorum ||= steps.phase.kind === 'down' && getBestCaseMargin(view.quorum) < 0;
   if (hasJustReturned(steps, view.at) && steps.downAt !== undefined) {
     state.pauseSeconds = steps.wasAlreadyDown ? undefined : measurePauseSince(steps.downAt, moment);
     state.leader = view.leader.name;
@@ -136,7 +124,7 @@ function updateMaintenance(state: Maintenance, steps: NodeMaintenance, { view, m
   const hasAlert = view.findings.some(
     (finding) => finding.subject === steps.memberId && finding.severity === 'critical' && !isStanding(finding),
   );
-  if (hasAlert && isStillDown(steps) && !steps.isUnplanned) raiseSeverity(entry, 'critical');
+  if (hasAlert && steps.phase.kind === 'down' && !steps.isUnplanned) raiseSeverity(entry, 'critical');
   // Like the headline, the entry returns to info once the reboot is back on track.
   else if (
     !state.lostQuorum &&
@@ -147,31 +135,48 @@ function updateMaintenance(state: Maintenance, steps: NodeMaintenance, { view, m
   entry.label = describeMaintenance(state);
 }
 
+/** The timeline records what happened, so a node that is not back keeps the label of its last step. */
 function describeMaintenance(maintenance: Maintenance): EntryLabel {
   const { name, steps } = maintenance;
-  const uncordoned = steps.uncordonedAt !== undefined && 'uncordoned';
-  const drained = steps.drainedAt !== undefined && 'drained';
+  const uncordoned = steps.uncordonedAt === undefined ? undefined : 'uncordoned';
   if (steps.isUnplanned) return buildLabel(`${name} cordoned`, ['it had already failed', uncordoned]);
-  if (steps.backAt !== undefined) return describeReboot(maintenance);
-  if (steps.isUpgrade && !isStillDown(steps))
-    return buildLabel(`${name} ${uncordoned ? 'upgraded' : 'is being upgraded'}`, []);
-  if (!isStillDown(steps))
-    return buildLabel(`${name} cordoned${drained ? ', drained' : ''}`, [
-      describeInterruption(steps),
-      uncordoned && (steps.isUnconfirmed ? uncordoned : 'uncordoned without a reboot'),
-    ]);
-  return { ...describeWhileDown(maintenance), span: getDownSpan(steps, undefined) };
+  const phase = getStepPhase(steps);
+  switch (phase.kind) {
+    case 'draining':
+    case 'drained':
+      return phase.hasEtcdRestarted ? describeReboot(maintenance) : describeCordon(maintenance);
+    case 'upgrading':
+      return buildLabel(`${name} is being upgraded`, []);
+    case 'down':
+      return { ...describeWhileDown(maintenance, phase.hasPodsLeft), span: getDownSpan(steps, undefined) };
+    case 'unconfirmed':
+      return describeCordon(maintenance);
+    case 'etcd-restarted':
+    case 'back':
+      return describeReboot(maintenance);
+    case 'reverted':
+      return describeCordon(maintenance, steps.isUnconfirmed ? uncordoned : withoutReboot);
+    case 'done':
+      if (phase.work === 'upgrade') return buildLabel(`${name} upgraded`, []);
+      return phase.work === 'drain' ? describeCordon(maintenance, withoutReboot) : describeReboot(maintenance);
+  }
+}
+
+const withoutReboot = 'uncordoned without a reboot';
+
+function describeCordon({ name, steps }: Maintenance, ending?: string): EntryLabel {
+  const title = steps.drainedAt === undefined ? `${name} cordoned` : `${name} cordoned, drained`;
+  return buildLabel(title, [describeInterruption(steps), ending]);
 }
 
 /** The entry lasts from the cordon to the uncordon, but a label that names the reboot gets the time of the reboot. */
-function getDownSpan({ downAt, wasAlreadyDown }: NodeMaintenance, endedAt: number | undefined): EntrySpan | undefined {
+function getDownSpan({ downAt, wasAlreadyDown }: NodeSteps, endedAt: number | undefined): EntrySpan | undefined {
   return downAt === undefined ? undefined : { at: downAt, endedAt, preexisting: wasAlreadyDown };
 }
 
-function describeWhileDown(maintenance: Maintenance): EntryLabel {
-  const { name, steps, entry } = maintenance;
+function describeWhileDown({ name, steps, entry }: Maintenance, hasPodsLeft: boolean): EntryLabel {
   if (entry.severity !== 'info') return buildLabel(`${name} down`, ['the reboot is not going as planned']);
-  if (maintenance.isDrainUnfinished) return buildLabel(`${name} down while cordoned`, ['its node is not drained']);
+  if (hasPodsLeft) return buildLabel(`${name} down while cordoned`, ['its node is not drained']);
   const formatStep = (step: string, at: number | undefined) => at !== undefined && `${step} ${formatClock(at)}`;
   return buildLabel(`${name} rebooting as planned`, [
     formatStep('cordoned', steps.cordonedAt) || 'cordoned',
@@ -181,7 +186,7 @@ function describeWhileDown(maintenance: Maintenance): EntryLabel {
   ]);
 }
 
-function describeInterruption({ unreachableSeconds, isUnconfirmed }: NodeMaintenance): string | undefined {
+function describeInterruption({ unreachableSeconds, isUnconfirmed }: NodeSteps): string | undefined {
   if (unreachableSeconds === undefined) return undefined;
   const outcome = isUnconfirmed ? ', no restart confirmed' : ' without a restart';
   return `unreachable for ${formatWholeSeconds(unreachableSeconds)}${outcome}`;

@@ -45,6 +45,7 @@ import { canHaveSlowNetwork, findSlowness } from './members/slowness.ts';
 import { assessStarvation } from './members/starvation.ts';
 import { deriveControlPlane } from './nodes/control-plane.ts';
 import { isFailingOnLiveHost } from './nodes/failed-boot.ts';
+import { addPhase } from './nodes/node-phase.ts';
 import { findNodeShortfall } from './nodes/node-return.ts';
 import { derivePastView } from './past.ts';
 import { deriveQuorum } from './quorum.ts';
@@ -90,6 +91,7 @@ export function deriveFacts(moment: Moment, windowSeconds: number, options: Read
     }),
   );
   const members = addLeaderLosses(moment, sorted);
+  const maintenances = moment.changes('maintenances').at(-1)?.value;
   return {
     at: sample.at,
     intervalSeconds: sample.intervalSeconds,
@@ -129,7 +131,12 @@ export function deriveFacts(moment: Moment, windowSeconds: number, options: Read
     explicitEndpoints: sample.given,
     writes: deriveWrites(moment, getWritesWindow(windowSeconds)),
     controlPlane: sample.controlPlane && deriveControlPlane(sample.controlPlane),
-    nodeSteps: moment.changes('maintenances').at(-1)?.value,
+    nodeSteps: maintenances?.map((record) =>
+      addPhase(
+        record,
+        members.find(({ id }) => id === record.memberId),
+      ),
+    ),
     writeAvailability: [...moment.changes('writes')],
     notices: sample.notices,
     kubernetes: sample.kubernetes,

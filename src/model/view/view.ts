@@ -6,7 +6,6 @@ import type { RestartOutcome } from '../history/episodes/restart-detector.ts';
 import type { UnseenRestart } from '../history/episodes/unseen-restart.ts';
 import type { LeaderLosses } from '../history/leader-losses.ts';
 import type { LockProgress } from '../history/lock-progress.ts';
-import type { NodeMaintenance } from '../history/node-maintenance.ts';
 import type { ValueChange } from '../history/store/value-changes.ts';
 import type { WritesState } from '../history/write-availability.ts';
 import type { CustomMetrics, Readings } from '../metrics/custom-metrics.ts';
@@ -34,6 +33,7 @@ import type { PacketLoss } from './members/packet-loss.ts';
 import type { Slowness } from './members/slowness.ts';
 import type { Starvation } from './members/starvation.ts';
 import type { ControlPlaneView } from './nodes/control-plane.ts';
+import type { NodeSteps } from './nodes/node-phase.ts';
 import type { NodeShortfall } from './nodes/node-return.ts';
 import type { PastView } from './past.ts';
 import type { TimelineEntry } from './timeline-entry.ts';
@@ -111,7 +111,7 @@ export type ClusterView = {
   /** Undefined if etcd holds no Kubernetes data, or that data is not read. */
   readonly controlPlane?: ControlPlaneView | undefined;
   /** Every observed maintenance of a member's node, oldest first. */
-  readonly nodeSteps?: readonly NodeMaintenance[] | undefined;
+  readonly nodeSteps?: readonly NodeSteps[] | undefined;
   /** The flags, if any, that another etcdoc command needs to reach this cluster. */
   readonly connectionFlags?: string | undefined;
   /** The config file of RKE2 or K3s, if etcdoc runs on one of their servers. */

@@ -1,25 +1,15 @@
 import { defaultWindowSeconds } from '../../model/core/option-values.ts';
 import { getShownValue, hasNoQuota, type Reading } from '../../model/core/reading.ts';
 import { getSeverityMarker, isBreached } from '../../model/core/severity.ts';
-import {
-  isMaintenanceOpen,
-  isRebootInDoubt,
-  isStillDown,
-  type NodeMaintenance,
-} from '../../model/history/node-maintenance.ts';
 import { answerLabels, getDrain } from '../../model/maintenance/can-drain.ts';
 import type { RollingMaintenance } from '../../model/maintenance/progress.ts';
 import { getReading } from '../../model/metrics/custom-metrics.ts';
 import type { MetricEntry } from '../../model/metrics/registry/entry.ts';
 import type { MetricId } from '../../model/metrics/registry.ts';
 import { formatApplyLag } from '../../model/view/members/health.ts';
+import type { NodeSteps } from '../../model/view/nodes/node-phase.ts';
 import { isOverdue } from '../../model/view/nodes/node-return.ts';
-import {
-  findShortfallAfterReboot,
-  isDrainUnfinished,
-  isRebooting,
-  measureRebootSeconds,
-} from '../../model/view/nodes/reboots.ts';
+import { isRebooting, measureRebootSeconds } from '../../model/view/nodes/reboots.ts';
 import { isVoter } from '../../model/view/quorum.ts';
 import type { ClusterView, MemberRole, MemberView } from '../../model/view/view.ts';
 import { fitText, measureWidth } from '../../text/width.ts';
@@ -189,27 +179,36 @@ function describeMissing({ shortfall }: MemberView): [string, Tone] {
   return [program ? `no ${program}` : 'node not ready', shortfall && isOverdue(shortfall) ? 'warning' : 'plain'];
 }
 
-function describeSteps(view: ClusterView, member: MemberView, steps: NodeMaintenance): [string, Tone] {
-  if (isMaintenanceOpen(steps) ? findShortfallAfterReboot(member, steps) : member.shortfall)
-    return describeMissing(member);
-  if (!isMaintenanceOpen(steps)) return ['done', 'dim'];
-  if (isStillDown(steps)) {
-    const time = `${steps.wasAlreadyDown ? '>' : ''}${formatDuration(Math.round(measureRebootSeconds(view, steps)))}`;
-    if (!isRebooting(view, member)) return [`down ${time}`, 'critical'];
-    return [`${isDrainUnfinished(member, steps) ? 'down' : 'rebooting'} ${time}`, 'accent'];
+function describeSteps(view: ClusterView, member: MemberView, steps: NodeSteps): [string, Tone] {
+  switch (steps.phase.kind) {
+    case 'draining':
+      return [describeDrain(member), 'accent'];
+    case 'drained':
+    case 'upgrading':
+      return [steps.phase.kind, 'accent'];
+    case 'down': {
+      const time = `${steps.wasAlreadyDown ? '>' : ''}${formatDuration(Math.round(measureRebootSeconds(view, steps)))}`;
+      if (!isRebooting(view, member)) return [`down ${time}`, 'critical'];
+      return [`${steps.phase.hasPodsLeft ? 'down' : 'rebooting'} ${time}`, 'accent'];
+    }
+    case 'unconfirmed':
+      return ['up, cordoned', 'accent'];
+    case 'etcd-restarted':
+      return ['etcd restarted', 'accent'];
+    case 'not-back':
+      return describeMissing(member);
+    case 'back':
+      return ['back, cordoned', 'accent'];
+    case 'done':
+      return ['done', 'dim'];
+    case 'reverted':
+      return ['pending', 'dim'];
   }
-  const isInDoubt = isRebootInDoubt(steps);
-  if (isInDoubt && !isDrainUnfinished(member, steps))
-    return [steps.isUnconfirmed ? 'up, cordoned' : 'etcd restarted', 'accent'];
-  if (!isInDoubt && steps.backAt !== undefined) return ['back, cordoned', 'accent'];
-  return describeDrain(member, steps);
 }
 
-function describeDrain(member: MemberView, steps: NodeMaintenance): [string, Tone] {
-  if (steps.isUpgrade) return ['upgrading', 'accent'];
-  if (steps.drainedAt !== undefined) return ['drained', 'accent'];
-  const { podsLeft, hasAllPods, evictedAt } = member.sample.node ?? {};
-  if (evictedAt === undefined) return ['cordoned', 'accent'];
-  if (!podsLeft) return ['draining', 'accent'];
-  return [`${podsLeft}${hasAllPods ? '' : '+'} ${podsLeft === 1 ? 'pod' : 'pods'} left`, 'accent'];
+function describeDrain({ sample }: MemberView): string {
+  const { podsLeft, hasAllPods, evictedAt } = sample.node ?? {};
+  if (evictedAt === undefined) return 'cordoned';
+  if (!podsLeft) return 'draining';
+  return `${podsLeft}${hasAllPods ? '' : '+'} ${podsLeft === 1 ? 'pod' : 'pods'} left`;
 }

@@ -7,7 +7,7 @@ import {
   findPlannedReboot,
   formatRebootDowntime,
   formatRebootProgress,
-  isDrainUnfinished,
+  isDownUndrained,
   measureRebootSeconds,
 } from '../../view/nodes/reboots.ts';
 import type { MemberView } from '../../view/view.ts';
@@ -44,7 +44,7 @@ export const plannedRebootCheck: Check = {
       value,
       threshold,
       unit: 'seconds',
-      text: isDrainUnfinished(member, reboot)
+      text: isDownUndrained(reboot)
         ? `has been down ${formatRebootDowntime(facts, reboot)}, and its node is not drained`
         : `is rebooting as planned, down ${formatRebootProgress(facts, reboot)}`,
       remedy: 'Wait until it is back, then uncordon its node. Do not take another voter down.',

@@ -1,17 +1,12 @@
 import { formatDuration } from '../../../util/format.ts';
-import {
-  getDowntimeSeconds,
-  isMaintenanceOpen,
-  isStillDown,
-  type NodeMaintenance,
-} from '../../history/node-maintenance.ts';
+import { getDowntimeSeconds, isMaintenanceOpen, type NodeMaintenance } from '../../history/node-maintenance.ts';
 import { findLabelById, isLearner } from '../../sample/access.ts';
 import type { ClusterView, MemberView } from '../view.ts';
-import type { NodeShortfall } from './node-return.ts';
+import type { NodeSteps } from './node-phase.ts';
 
 type RebootFacts = Pick<ClusterView, 'at' | 'members' | 'nodeSteps'>;
 
-export const findOpenMaintenance = ({ nodeSteps }: RebootFacts, { id }: MemberView): NodeMaintenance | undefined =>
+export const findOpenMaintenance = ({ nodeSteps }: RebootFacts, { id }: MemberView): NodeSteps | undefined =>
   nodeSteps?.findLast((steps) => steps.memberId === id && isMaintenanceOpen(steps));
 
 /** The voters whose nodes are cordoned for maintenance, the earliest cordon first. */
@@ -22,37 +17,22 @@ export const listCordonedVoters = ({ members, nodeSteps = [] }: RebootFacts): re
     .flatMap(({ memberId }) => members.filter(({ id, sample }) => id === memberId && !isLearner(sample)));
 
 /** Returns the steps of a member that went down after its node was cordoned, while a reboot can explain that. */
-export function findPlannedReboot(view: RebootFacts, member: MemberView): NodeMaintenance | undefined {
+export function findPlannedReboot(view: RebootFacts, member: MemberView): NodeSteps | undefined {
   const steps = member.failsOnLiveHost ? undefined : findOpenMaintenance(view, member);
-  return steps && isStillDown(steps) && !steps.isUnplanned && steps.uncordonedAt === undefined ? steps : undefined;
+  return steps?.phase.kind === 'down' && !steps.isUnplanned && steps.uncordonedAt === undefined ? steps : undefined;
 }
 
 /** Whether the planned-reboot check considers the member's reboot on track. */
 export const isRebooting = ({ findings }: Pick<ClusterView, 'findings'>, { id }: MemberView): boolean =>
   findings.some(({ check, subject }) => check === 'planned-reboot' && subject === id);
 
-/** Whether pods are known to be left on the member's node. An upgrade does not always drain it. */
-export const isDrainUnfinished = ({ sample }: MemberView, { isUpgrade }: NodeMaintenance): boolean =>
-  !isUpgrade && (sample.node?.podsLeft ?? 0) > 0;
-
-/**
- * Returns what is missing on a node that has possibly been rebooted. That needs no proof of a restart, because a
- * node that is not back hides the proof: it reports no boot, and its member's metrics can be out of reach.
- */
-export function findShortfallAfterReboot(
-  { shortfall, sample }: MemberView,
-  steps: NodeMaintenance,
-): NodeShortfall | undefined {
-  if (shortfall === undefined) return undefined;
-  const { backAt, isUnconfirmed, seenAt, cordonedAt = 0 } = steps;
-  const canHaveMissedReboot = cordonedAt < seenAt && sample.metrics === undefined;
-  return backAt !== undefined || isUnconfirmed || canHaveMissedReboot ? shortfall : undefined;
-}
+/** Whether the member is down although pods are left on its node. */
+export const isDownUndrained = ({ phase }: NodeSteps): boolean => phase.kind === 'down' && phase.hasPodsLeft;
 
 /** The HEALTH column of text reports. A host that reboots as planned does not respond, but it is not hung. */
 export function formatHealth(view: ClusterView, member: MemberView): string {
   const steps = isRebooting(view, member) ? findOpenMaintenance(view, member) : undefined;
-  if (steps) return isDrainUnfinished(member, steps) ? 'DOWN' : 'REBOOTING';
+  if (steps) return isDownUndrained(steps) ? 'DOWN' : 'REBOOTING';
   // A completed restart is not a health problem.
   return member.health === 'RESTARTED' ? 'ok' : member.health;
 }
