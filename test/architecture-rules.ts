@@ -136,6 +136,26 @@ export function findProseSearches(sources: Sources): Violation[] {
   });
 }
 
+const editMethod = String.raw`\??\.(?:replace|replaceAll|split)\(`;
+/** Other layers read outside text under these names, so there the rule covers only errors. */
+const editedText = new RegExp(String.raw`\b(?:text|reason|remedy|message|problem|description)${editMethod}`, 'g');
+const editedError = new RegExp(String.raw`(?:\.message|\berrorMessage\(\w+\))${editMethod}`, 'g');
+
+/**
+ * Lists the declarations that edit a value which can be one of etcdoc's own sentences. The name does not tell whose
+ * text it is, so the test lists those that edit only outside text, or only the layout.
+ */
+export function findTextEdits(sources: Sources): string[] {
+  return Object.entries(sources).flatMap(([path, text]) => {
+    const { code } = lex(text);
+    const hasOwnSentences = /(?:model|report)$/.test(findLayer(path) ?? '');
+    return [...code.matchAll(hasOwnSentences ? editedText : editedError)].map(({ index }) => {
+      const declarations = code.slice(0, index).matchAll(/^(?:export )?(?:async )?(?:function\*?|const) (\w+)/gm);
+      return [...declarations].at(-1)?.[1] ?? path;
+    });
+  });
+}
+
 /** Reports each import cycle once, at its alphabetically first file. Type imports count. */
 export function findImportCycles(sources: Sources): Violation[] {
   return findCycles(buildImportGraph(sources, (path) => path));

@@ -13,6 +13,7 @@ import {
   findProseSearches,
   findScriptCycles,
   findSupportImports,
+  findTextEdits,
   listImports,
   type Sources,
   type Violation,
@@ -68,6 +69,22 @@ describe('this project', () => {
     expect(formatViolations(findImportCycles(sources))).toEqual([]));
   test('never searches or edits its own messages', () =>
     expect(formatViolations(findProseSearches(sources))).toEqual([]));
+  test('edits only outside text, and the layout of its own', () => {
+    const ofOutsideText = [
+      ...['explainPod', 'formatSchemaError', 'hasSamePaths', 'isSameCrash', 'omitStructs', 'parseGates'],
+      ...['parseGoNumber', 'parseIp', 'translateCommanderError', 'unescapeLabel'],
+    ];
+    // These shorten names, escape, punctuate or avoid repeating a text, and do not depend on its words.
+    const ofLayout = [
+      'createRenamer',
+      'formatComment',
+      'formatCsvCell',
+      'formatDiagnosticResult',
+      'groupTlsErrors',
+      'trimPeriod',
+    ];
+    expect([...new Set(findTextEdits(sources))].sort()).toEqual([...ofOutsideText, ...ofLayout].sort());
+  });
   test('uses only the typed data of a diagnostic', () =>
     expect(formatViolations(findUntypedResultUses(sources))).toEqual([]));
   test('has unique export names', () => expect(formatViolations(findDuplicateExports(sources))).toEqual([]));
@@ -272,6 +289,16 @@ test.each([
   ["// headline.includes('down')", 0],
 ])('the rule against searching messages: %s has %i violations', (text, count) =>
   expect(findProseSearches({ 'src/ui/a.ts': text })).toHaveLength(count),
+);
+
+test.each([
+  ['model/sample', "export const omitAdvice = (text: string) => text.replace(/: pass .*/, '');", ['omitAdvice']],
+  ['model/checks', "function check({ text }) {\n  const [brief] = text.split(': ');\n}", ['check']],
+  ['recovery/report', "const shorten = (risk) => risk.reason?.replaceAll('/etc/', '');", ['shorten']],
+  ['diagnostics', "const read = (error) => error.message.replace(/; .*/, '');", ['read']],
+  ['collector', "const parse = (text) => text.split('=');", []],
+])('the rule against editing messages in %s: %s', (folder, text, names) =>
+  expect(findTextEdits({ [`src/${folder}/a.ts`]: text })).toEqual(names),
 );
 
 test.each([

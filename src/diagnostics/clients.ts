@@ -1,5 +1,6 @@
 import { canSeeProcesses } from '../collector/discovery/visibility.ts';
 import { openHostWithProc } from '../collector/host/kernel-files.ts';
+import { listAdvice } from '../model/commands/log-advice.ts';
 import { isPresent } from '../model/core/step.ts';
 import { compareVersions } from '../model/sample/versions.ts';
 import type { ClusterView } from '../model/view/view.ts';
@@ -39,7 +40,6 @@ import {
 } from './server-log/read-summary.ts';
 import {
   createSlowRequestTally,
-  listAdvice,
   parseSlowRequest,
   readLargeResponse,
   type SlowRequests,

@@ -5,6 +5,7 @@ import { collectSavedOutput, createBundleScan } from '../inspect/saved/collect.t
 import type { SavedFile } from '../inspect/saved/detect.ts';
 import { adviseReplacement } from '../model/causes/members/join-steps.ts';
 import { createCommands } from '../model/commands/commands.ts';
+import { formatLogAdvice } from '../model/commands/log-advice.ts';
 import { isBreached } from '../model/core/severity.ts';
 import { addRemark, type Step, toShortStep } from '../model/core/step.ts';
 import type { ClusterView } from '../model/view/view.ts';
@@ -286,7 +287,8 @@ function listEarlierReasons(exits: readonly ServerExit[]): readonly string[] {
 }
 
 function explainRow(row: LogSummaryRow, view: ClusterView | undefined): string {
-  const { pattern, example, explainedBy, advice = pickAdvice(pattern, example) } = row;
+  const { pattern, example, explainedBy } = row;
+  const advice = formatLogAdvice(row.advice ?? pickAdvice(pattern, example)) ?? '';
   const { peerAdvice } = pattern;
   // Advice for a mere symptom would distract from its cause.
   if (explainedBy !== undefined)

@@ -1,4 +1,5 @@
-import { dirname, join, parse, resolve } from 'node:path';
+import { basename, dirname, join, parse, resolve } from 'node:path';
+import { AdvisedError } from '../util/advised-error.ts';
 import { quoteShellArg } from '../util/strings.ts';
 import { HungError } from './guarded-fs/call-queue.ts';
 import { splitProcessRoot } from './guarded-fs/file-systems.ts';
@@ -15,9 +16,10 @@ export const toCredentialFile = (path: string | undefined, from?: string): Crede
 
 /** `problem` is phrased to follow the path, as in `is empty`. */
 export function createFileError({ path, from }: CredentialFile, problem: string, remedy?: string | FileFix): Error {
-  if (typeof remedy !== 'object') return joinError(from, `${path} ${problem}`, remedy);
-  const { where, command } = remedy;
-  return Object.assign(joinError(from, `${path} ${problem}`, where, command), { command });
+  const { where, command } = typeof remedy === 'object' ? remedy : { where: remedy, command: undefined };
+  const text = `${path} ${problem}`;
+  const { message } = joinError(from, text, where, command);
+  return Object.assign(new AdvisedError(message, text, `${basename(path)} ${problem}`), command && { command });
 }
 
 const joinError = (...parts: readonly (string | undefined)[]): Error =>

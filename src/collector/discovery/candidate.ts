@@ -54,6 +54,8 @@ export type DiscoveryOutcome = (
   readonly server?: EtcdServer | undefined;
   /** Set for `unusable` if the reason is a missing or damaged TLS file of the server itself. */
   readonly damaged?: DiscoveredEtcd | undefined;
+  /** Set for `unusable` if the reason is one file that cannot be read or parsed. */
+  readonly failure?: FileFailure | undefined;
   /** Set if an etcd is known to be configured or running, but its config is invalid, missing or unreadable. */
   readonly unreadEtcd?: 'configured' | 'running' | undefined;
   /** Set for `not-etcd` if the node could also be a member that has lost its files. */
@@ -97,7 +99,16 @@ export const notEtcd = (reason: string): DiscoveryOutcome => ({ state: 'not-etcd
 export function toFailedOutcome(path: string, read: HostReadFailure): DiscoveryOutcome {
   if (read.state === 'absent') return absentOutcome;
   if (read.state === 'denied') return { state: 'denied', reason: `permission denied: ${path}` };
-  return { state: 'unusable', reason: `${path} ${read.reason}` };
+  return { state: 'unusable', reason: `${path} ${read.reason}`, failure: { file: path, problem: read.reason } };
+}
+
+/** `problem` follows the file's path in a sentence. If `file` is empty, it is the whole sentence. */
+export type FileFailure = { readonly file: string; readonly problem: string };
+
+/** Returns undefined unless the outcome is `unusable`. */
+export function getFileFailure(outcome: DiscoveryOutcome): FileFailure | undefined {
+  if (outcome.state !== 'unusable') return undefined;
+  return outcome.failure ?? { file: '', problem: outcome.reason };
 }
 
 /** For a config file in a default location. A denial proves no etcd, because it can come from a parent directory. */

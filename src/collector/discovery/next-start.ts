@@ -1,6 +1,7 @@
 import { basename } from 'node:path';
 import type { DistributionId } from '../../model/commands/distributions.ts';
 import { type SettingKind, type SettingOrigin, toVariableName } from '../../model/sample/next-start.ts';
+import { type FileFailure, getFileFailure } from './candidate.ts';
 import { parseContainerRun } from './containers.ts';
 import { distributionProbes, isSameDataDir } from './discover.ts';
 import { probeUnit } from './distributions/host-services.ts';
@@ -180,16 +181,14 @@ function findFileLaunch(
 }
 
 /** Says what is wrong with each file that starts etcd, but is invalid or names a config that does not exist. */
-export function listUnreadableLaunches(host: HostFiles, { pid }: NextStartQuery): readonly string[] {
+export function listUnreadableLaunches(host: HostFiles, { pid }: NextStartQuery): readonly FileFailure[] {
   const unit = pid === undefined ? undefined : readProcessPlacement(host, pid).unit;
   const own = unit?.includes('etcd') ? readUnit(host, unit) : undefined;
   const locations = own
     ? [probeUnit(host, own)]
     : distributionProbes.flatMap(({ id, probe }) => ((fileRoles[id] ?? 'usual') === 'usual' ? [] : probe(host)));
-  const reasons = locations.flatMap(({ outcome }) =>
-    outcome.state === 'unusable' && outcome.unreadEtcd ? outcome.reason : [],
-  );
-  return [...new Set(reasons)];
+  const failures = locations.flatMap(({ outcome }) => (outcome.unreadEtcd && getFileFailure(outcome)) ?? []);
+  return [...new Map(failures.map((failure) => [failure.file || failure.problem, failure])).values()];
 }
 
 export function readUnitLaunch(host: HostFiles, name: string, withDropIns = true): Launch | undefined {

@@ -1,6 +1,7 @@
 import { spawn } from 'node:child_process';
 import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { loadProgram } from '../../system/guarded-fs/load-program.ts';
+import { AdvisedError } from '../../util/advised-error.ts';
 import { formatInteger } from '../../util/format.ts';
 import { existsOnHost, openHost } from '../discovery/host-files.ts';
 import { canSeeJournal, type Visibility } from '../discovery/visibility.ts';
@@ -56,7 +57,8 @@ export async function* readJournal(filter: readonly string[], root: string, maxL
   const exited = new Promise<number | null | 'missing'>((resolve) => {
     child.once('error', () => resolve('missing')).once('close', resolve);
   });
-  const missing = new Error(`${program} cannot be run here; on a host that has it, run: ${manualCommand}`);
+  const problem = `${program} cannot be run here`;
+  const missing = new AdvisedError(`${problem}; on a host that has it, run: ${manualCommand}`, problem);
   if (child.pid === undefined) throw missing;
   let stderr = '';
   let lines = 0;

@@ -52,8 +52,7 @@ function findForeignAddress(context: StartContext): StartFault | undefined {
     return {
       effect: 'exit',
       answer: 'no',
-      text: `${address} (--${flag}) is not an address of this host`,
-      remedy: `Give the host that address back, or correct ${locateSettings(context)}`,
+      fact: { kind: 'foreign-address', address, flag, config: locateSettings(context) },
     };
   }
   return undefined;
@@ -78,16 +77,12 @@ function findMovedMember(context: StartContext): StartFault | undefined {
     .map(toHost)
     .find((host) => !isLoopback(host) && context.addresses?.includes(host));
   if (own === undefined || listed[0] === undefined || !listed.every((url) => isForeign(context, url))) return undefined;
-  if (!hasPeers && !isGenerated(launch)) return undefined;
-  const alternative = hasPeers
-    ? 'replace the member (etcdoc rescue member)'
-    : 'copy the data directory and start the server once with --cluster-reset';
-  return {
-    effect: isGenerated(launch) ? 'identity' : 'peers',
-    answer: 'unknown',
-    text: `the member list has ${toHost(listed[0])}, but this host is now ${own}`,
-    remedy: `Give the host its old address back. If you cannot, ${isGenerated(launch) ? alternative : 'run etcdctl member update'}`,
-  };
+  const addresses = { listed: toHost(listed[0]), address: own };
+  if (isGenerated(launch)) {
+    const kind = hasPeers ? 'server-moved' : 'only-server-moved';
+    return { effect: 'identity', answer: 'unknown', fact: { kind, ...addresses } };
+  }
+  return hasPeers ? { effect: 'peers', answer: 'unknown', fact: { kind: 'member-moved', ...addresses } } : undefined;
 }
 
 const getListenSetting = ({ launch }: StartContext, port: Port): string =>
@@ -114,7 +109,6 @@ function findUnservedUrl(context: StartContext, port: Port, used: readonly strin
   return {
     effect: `${port}s`,
     answer: 'no',
-    text: `--listen-${port}-urls lacks ${url.origin}, which ${port === 'peer' ? 'its peers use' : 'the API server uses'}`,
-    remedy: `Put ${url.origin} in --listen-${port}-urls in ${locateSettings(context)}`,
+    fact: { kind: `${port}-url-unserved`, url: url.origin, config: locateSettings(context) },
   };
 }

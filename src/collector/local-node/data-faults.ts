@@ -1,12 +1,12 @@
 import { isAbsolute, join, relative, resolve } from 'node:path';
 import { isPresent } from '../../model/core/step.ts';
+import type { FaultFact } from '../../model/sample/fault-facts.ts';
 import type { StartFault } from '../../model/sample/local-node.ts';
 import { toDisposable } from '../../system/disposable.ts';
 import { deferredFs } from '../../system/guarded-fs/deferred-fs.ts';
 import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
 import { findMountForPath } from '../../system/mount-table.ts';
 import { tryOr } from '../../system/try-or.ts';
-import { quoteShellArg } from '../../util/strings.ts';
 import { parsePodContainers } from '../discovery/containers.ts';
 import { type HostFiles, openHost } from '../discovery/host-files.ts';
 import { readHostYaml } from '../discovery/yaml-values.ts';
@@ -26,14 +26,11 @@ export function findDataFaults(context: StartContext): readonly StartFault[] {
   const { launch } = context;
   const { 'data-dir': dataDir = '', 'wal-dir': walDir } = launch.server.settings;
   if (!areSettingsProven(context) && lacksVolume(context))
-    return [
-      { effect: 'data', answer: 'no', text: '--data-dir is not on a volume', remedy: `Correct it in ${launch.path}` },
-    ];
+    return [toDataLoss({ kind: 'no-volume', config: launch.path })];
   const directories = [dataDir, walDir].filter(isPresent).filter((path) => canJudgePath(context, path));
-  return [
-    ...directories.map((directory) => checkMount(context, directory)),
-    directories.includes(dataDir) && checkFiles(context, dataDir, walDir || `${dataDir}/member/wal`),
-  ].filter(isPresent);
+  const faults = directories.map((directory) => checkMount(context, directory));
+  if (directories.includes(dataDir)) faults.push(checkFiles(context, dataDir, walDir || `${dataDir}/member/wal`));
+  return faults.filter(isPresent);
 }
 
 /** Only volumes survive a restart of a pod's container. RKE2's config does not show that it is for a pod. */
@@ -56,26 +53,17 @@ function checkFiles(context: StartContext, dataDir: string, walDir: string): Sta
   const { host, process, launch } = context;
   const database = `${dataDir}/member/snap/db`;
   const size = host.stat(database)?.size;
-  if (size && size < minDatabaseBytes) return toTruncatedFault(database, dataDir);
+  if (size && size < minDatabaseBytes) return toDataLoss({ kind: 'truncated-database', file: database, dataDir });
   // A member that is down and has no data can be a new one.
   if (!process || !canJudgePath(context, walDir) || host.list(walDir).some(isWalFile)) return undefined;
   // The process has its WAL, and nothing was removed here, so etcdoc has misread which volume that is.
   const isElsewhere = process.dataDir !== undefined && openHost().list(`${process.dataDir}/member/wal`).some(isWalFile);
   if (isElsewhere && areSettingsProven(context) && !hasChangedSince(host, walDir, process.startedAt)) return undefined;
-  return {
-    effect: 'data',
-    answer: 'no',
-    text: size === undefined ? `${dataDir} (--data-dir) has no data` : `${walDir} has no WAL`,
-    remedy: `Check --data-dir and --wal-dir in ${launch.configFile ?? launch.path}, and look for an unmounted volume`,
-  };
+  const config = launch.configFile ?? launch.path;
+  return toDataLoss(size === undefined ? { kind: 'no-data', dataDir, config } : { kind: 'no-wal', walDir, config });
 }
 
-const toTruncatedFault = (path: string, dataDir: string): StartFault => ({
-  effect: 'data',
-  answer: 'no',
-  text: `${path} is truncated`,
-  remedy: `Save a snapshot if a member still responds. Then run etcdoc inspect ${quoteShellArg(dataDir)}, which shows how to recover`,
-});
+const toDataLoss = (fact: FaultFact): StartFault => ({ effect: 'data', answer: 'no', fact });
 
 /** etcd preallocates each WAL file. A repair shortens it, but leaves its entries. */
 const walFileBytes = 64_000_000;
@@ -89,7 +77,8 @@ export async function findTruncatedWal({ host, launch }: StartContext): Promise<
   for (let record = wal.next(false); record; record = wal.next(false)) if (record.type === 'entry') return undefined;
   // A later file can end before its first entry.
   if (wal.hasMore() || !name.startsWith('0'.repeat(16))) return undefined;
-  return toTruncatedFault(`the WAL in ${join('/', relative(host.root, walDir))}`, settings['data-dir'] ?? '');
+  const onHost = join('/', relative(host.root, walDir));
+  return toDataLoss({ kind: 'truncated-wal', walDir: onHost, dataDir: settings['data-dir'] ?? '' });
 }
 
 /** Uses the mounts of init, because a sandbox around etcdoc makes its own read-only. */
@@ -107,25 +96,12 @@ function checkMount({ host, visibility }: StartContext, directory: string): Star
       `${mountPoint}/`.startsWith(`${target}/`) || findMountForPath(mounts, target)?.mountPoint === target;
     return !isCovered && [path, directory].some((one) => `${one}/`.startsWith(`${point}/`));
   });
-  if (missing !== undefined)
-    return {
-      effect: 'data',
-      answer: 'no',
-      text: `${missing} is in /etc/fstab, but is not mounted`,
-      remedy: `If etcd's data is on that volume, stop etcd, mount it and start etcd. Otherwise remove it from /etc/fstab`,
-    };
-  if (mount.isReadOnly)
-    return {
-      effect: 'exit',
-      answer: 'no',
-      text: `${directory} is on a read-only file system`,
-      remedy: `Check dmesg for disk errors, then make ${mountPoint} writable`,
-    };
+  if (missing !== undefined) return toDataLoss({ kind: 'not-mounted', mountPoint: missing });
+  if (mount.isReadOnly) return { effect: 'exit', answer: 'no', fact: { kind: 'read-only', directory, mountPoint } };
   const unit = `/etc/systemd/system/${mountPoint.slice(1).replaceAll('-', '\\x2d').replaceAll('/', '-')}.mount`;
   const isByHand = source.startsWith('/dev/') && root === '/' && !configured.includes(mountPoint) && !host.stat(unit);
   if (!isByHand || !configured.includes('/')) return undefined;
-  const text = `${mountPoint} is not in /etc/fstab, so it is possibly not mounted at boot`;
-  return { effect: 'data', answer: 'note', text, remedy: 'Add it to /etc/fstab' };
+  return { effect: 'data', answer: 'note', fact: { kind: 'not-in-fstab', mountPoint } };
 }
 
 const resolveLinks = (host: HostFiles, path: string): string =>

@@ -4,6 +4,7 @@ import { toKubeletLogFile } from '../../model/commands/exit-advice.ts';
 import { isPresent } from '../../model/core/step.ts';
 import { getStartTime } from '../../model/history/episodes/process-start.ts';
 import { hasResponded, isStatusDenied, isUnstarted, seesLeader } from '../../model/sample/access.ts';
+import type { FaultFact } from '../../model/sample/fault-facts.ts';
 import type { StartFault, StartInspection } from '../../model/sample/local-node.ts';
 import type { ClusterSample, LocalNode, MemberSample } from '../../model/sample/sample.ts';
 import {
@@ -15,6 +16,7 @@ import {
 import { callWithDeadline } from '../../system/guarded-fs/guarded-fs.ts';
 import { listLocalAddresses } from '../../system/host-addresses.ts';
 import { shorten, shortenAll } from '../../text/shorten.ts';
+import { mapValues } from '../../util/collections.ts';
 import { findApiServerClient } from '../discovery/api-server-client.ts';
 import type { EtcdSettings } from '../discovery/evaluate-settings.ts';
 import { type HostFiles, openHost } from '../discovery/host-files.ts';
@@ -131,7 +133,10 @@ export function createNodeInspector(connection: LocalConnection, signal: AbortSi
     const bootUnit = unit && { name: shorten(`${unit.unit}.service`), startsAtBoot: startsAtBoot(unit.shown) };
     return {
       apiServer: start.apiServer,
-      faults: faults.map((fault) => ({ ...fault, text: shorten(fault.text), remedy: shorten(fault.remedy) })),
+      faults: faults.map((fault) => ({
+        ...fault,
+        fact: mapValues<string, string, string>(fault.fact, shorten) as FaultFact,
+      })),
       supervisor: supervision?.supervisor,
       podError: podError ?? supervision?.podError,
       ignoredPeers: start.ignoredPeers,
@@ -260,8 +265,7 @@ async function findFormerMember({ launch, member }: StartContext, sample: Cluste
   return {
     effect: 'data',
     answer: 'no',
-    text: `${launch.server.settings['data-dir']} has the data of a removed member`,
-    remedy: `Do not start etcd with it. Run etcdoc rescue member ${member.id}, which shows how to join with an empty directory`,
+    fact: { kind: 'removed-member', dataDir: launch.server.settings['data-dir'] ?? '', memberId: member.id },
   } satisfies StartFault;
 }
 

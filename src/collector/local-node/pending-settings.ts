@@ -7,6 +7,7 @@ import {
   findWrongTypes,
 } from '../../model/releases/setting-faults.ts';
 import { isLoopback } from '../../util/address.ts';
+import { type FileFailure, getFileFailure } from '../discovery/candidate.ts';
 import { readK0sConfig } from '../discovery/distributions/embedded.ts';
 import {
   getEtcdDirectory,
@@ -34,7 +35,7 @@ type SupervisorConfig = {
   readonly files: readonly string[];
   readonly settings: readonly PendingSetting[];
   /** Why a file cannot be parsed. */
-  readonly failure?: string | undefined;
+  readonly failure?: FileFailure | undefined;
   /** Applies the rules for the form in which the distribution passes values to etcd. */
   readonly reject: (values: EtcdSettings, version: string | undefined) => readonly RejectedValue[];
 };
@@ -47,7 +48,7 @@ export function readSupervisorConfig(host: HostFiles, launch: Launch): Superviso
     path: file,
     files: read.state === 'absent' ? [] : [file],
     settings: Object.entries(extraArgs).map(([name, value]) => ({ name, value, key: `extraArgs ${name}`, file })),
-    failure: read.state === 'unusable' ? `${file} ${read.reason}` : undefined,
+    failure: read.state === 'unusable' ? { file, problem: read.reason } : undefined,
     reject: (values, version) => [
       ...findUnknownFlags(values, version),
       ...findWrongTexts(values, version),
@@ -75,7 +76,7 @@ function readRancherConfig(host: HostFiles, launch: Launch, product: RancherProd
       ...listeners.map((name) => derive('node-ip', name, replaceAddress(launch.server.settings[name], address))),
       ...listEtcdArgValues(rancher).map((arg) => ({ ...arg, key: `etcd-arg ${arg.name}` })),
     ],
-    failure: failure?.outcome.state === 'unusable' ? failure.outcome.reason : undefined,
+    failure: failure && getFileFailure(failure.outcome),
     reject: (values, version) => [
       ...findWrongTypes(guessTypes(values), version),
       ...findInvalidValues({ ...launch.server.settings, ...values }),

@@ -1,4 +1,5 @@
 import { basename } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { getDistributionProfile } from '../../model/commands/distributions.ts';
 import { isPresent } from '../../model/core/step.ts';
 import { findRejectedValues, type RejectedValue } from '../../model/releases/rejected-values.ts';
@@ -8,10 +9,11 @@ import {
   findWrongTexts,
   findWrongTypes,
 } from '../../model/releases/setting-faults.ts';
+import type { FaultFact } from '../../model/sample/fault-facts.ts';
 import type { StartFault } from '../../model/sample/local-node.ts';
 import { toVariableName } from '../../model/sample/next-start.ts';
-import { joinNames } from '../../util/format.ts';
 import { isRecord } from '../../util/json.ts';
+import type { FileFailure } from '../discovery/candidate.ts';
 import { existsOnHost } from '../discovery/host-files.ts';
 import { listSettingUses } from '../discovery/next-start.ts';
 import { listOtherManifests } from '../discovery/settings-drift.ts';
@@ -63,38 +65,30 @@ function findHostFaults(context: StartContext): readonly StartFault[] {
 
 function findUnitFaults(context: StartContext): readonly StartFault[] {
   const { host, launch, process } = context;
-  const { manifest, startingUnit } = getDistributionProfile(launch.id);
+  const { manifest = '', startingUnit } = getDistributionProfile(launch.id);
   if (launch.id === 'kubeadm' && launch.path !== manifest)
-    return [
-      {
-        effect: 'exit',
-        answer: 'no',
-        text: `${manifest} does not exist`,
-        remedy: `Move ${launch.path} back to that path`,
-      },
-    ];
+    return [{ effect: 'exit', answer: 'no', fact: { kind: 'manifest-moved', manifest, file: launch.path } }];
   // While etcd runs, the gate has a condition of its own for these.
   const [stray] = process ? [] : listOtherManifests(host, launch);
   if (stray !== undefined) {
-    const text = `the kubelet can start etcd from ${stray} instead of ${basename(launch.path)}`;
-    return [{ effect: 'exit', answer: 'unknown', text, remedy: `Move ${stray} out of that directory` }];
+    const fact: FaultFact = { kind: 'stray-manifest', file: stray, manifest: basename(launch.path) };
+    return [{ effect: 'exit', answer: 'unknown', fact }];
   }
   const unit = launch.unit ?? (startingUnit === undefined ? undefined : readUnit(host, `${startingUnit}.service`));
   return [unit?.missingFile, launch.unit ? launch.program : unit?.programs.at(-1)].flatMap((path) => {
     if (path === undefined || !canJudgePath(context, path) || ((host.stat(path)?.mode ?? 0) & 0o111) !== 0) return [];
     if (!hasChangedSince(host, path, process?.startedAt ?? 0)) return [];
-    const text = `${path} ${existsOnHost(host, path) ? 'is not executable' : 'does not exist'}`;
+    const kind = existsOnHost(host, path) ? 'not-executable' : 'file-missing';
     // A supervisor that is still running does not need its files to start etcd.
     const effect = process || launch.unit ? 'exit' : 'supervisor';
-    return { effect, answer: 'no', text, remedy: `Restore that file, or correct ${unit?.path}` };
+    return { effect, answer: 'no', fact: { kind, file: path, config: unit?.path ?? '' } };
   });
 }
 
-const toFault = (setting: string, file: string, { problem, remedy }: RejectedValue): StartFault => ({
+const toFault = (setting: string, config: string, { problem, fix, value = '' }: RejectedValue): StartFault => ({
   effect: 'exit',
   answer: 'no',
-  text: `${setting} in ${file} is ${problem}`,
-  remedy: `Edit ${setting} in ${file}: ${remedy}`,
+  fact: { kind: 'rejected-setting', setting, config, problem, fix, value },
 });
 
 function findSettingFaults({ host, launch, version, process }: StartContext): readonly StartFault[] {
@@ -109,16 +103,18 @@ function findSettingFaults({ host, launch, version, process }: StartContext): re
   const isWrapped = launch.program !== undefined && launch.unit?.args[0] !== launch.program;
   const newFlags = filterSettings(flags, (name) => !isWrapped && process?.given[name] === undefined);
   const conflicts = Object.keys(configFile ? {} : flags).filter((name) => name in variables && name !== 'config-file');
-  const rejected = [
+  const rejected: RejectedValue[] = [
     ...findUnknownFlags(newFlags, version),
-    ...conflicts.map((name) => ({ name, problem: `also set as ${toVariableName(name)}`, remedy: 'keep only one' })),
+    ...conflicts.map(
+      (name): RejectedValue => ({ name, problem: `also set as ${toVariableName(name)}`, fix: 'keep-one' }),
+    ),
     ...(yaml?.state === 'value' && isRecord(yaml.value) ? findWrongTypes(yaml.value, version) : []),
     ...(yaml === undefined ? findWrongTexts(newValues, version) : []),
     ...findInvalidValues(values).filter(({ name }) => name in newValues || 'heartbeat-interval' in newValues),
     ...(version ? findRejectedValues({ values, isConfigFile: !!config, nullKeys: config?.nullKeys }, version) : []),
   ];
   if (!config && values['listen-client-urls'] && !{ ...variables, ...flags }['advertise-client-urls'] && !values.proxy)
-    rejected.push({ name: 'listen-client-urls', problem: 'set without advertise-client-urls', remedy: 'set both' });
+    rejected.push({ name: 'listen-client-urls', problem: 'set without advertise-client-urls', fix: 'set-both' });
   return rejected.map((value) => {
     const { kind = config ? 'config-key' : 'flag', file = launch.path } = listSettingUses(launch, value.name)[0] ?? {};
     const spellings = { flag: `--${value.name}`, variable: toVariableName(value.name), 'config-key': value.name };
@@ -147,24 +143,21 @@ function findPendingFaults(context: StartContext): readonly StartFault[] {
   const edited = pending.filter(({ name, value }) => launch.server.settings[name] !== value);
   if (rejected.length > 0 || edited.length === 0) return rejected;
   const listFaults = (one: StartContext) => [...findHostFaults(one), ...findDataFaults(one)];
-  const known = listFaults(context).map(({ text }) => text);
-  const files = joinNames([...new Set(edited.map(({ file }) => file))]);
-  const keys = joinNames([...new Set(edited.map(({ key }) => key))], 'or');
+  const known = listFaults(context);
+  const source = {
+    files: [...new Set(edited.map(({ file }) => file))],
+    keys: [...new Set(edited.map(({ key }) => key))],
+  };
   return listFaults({ ...withSettings(context, values), changes: { ...changes, hasNewSettings: true } })
-    .filter(({ text }) => !known.includes(text))
-    .map((fault) => ({
-      ...fault,
-      text: `with the settings in ${files}, ${fault.text}`,
-      remedy: `Correct ${keys} in ${files}`,
-    }));
+    .filter(({ fact }) => !known.some((fault) => isDeepStrictEqual(fault.fact, fact)))
+    .map((fault) => ({ ...fault, pending: source }));
 }
 
-/** etcdoc's parser is not the one that counts, so this is not certain. */
-export const toUnreadableFault = (text: string): StartFault => ({
+/** The fault is not certain, because etcd's parser counts, and not etcdoc's. */
+export const toUnreadableFault = (failure: FileFailure): StartFault => ({
   effect: 'exit',
   answer: 'unknown',
-  text,
-  remedy: 'Correct or restore that file',
+  fact: { kind: 'unreadable', ...failure },
 });
 
 function findUserFaults(context: StartContext): readonly StartFault[] {
@@ -180,8 +173,7 @@ function findUserFaults(context: StartContext): readonly StartFault[] {
   const isLocal = accounts !== undefined && /^(?:\s*(?:files|systemd))+\s*$/.test(sources);
   if (!isLocal || (areSettingsProven(context) && !hasChangedSince(host, '/etc/passwd', process?.startedAt ?? 0)))
     return [];
-  const text = `the user ${user} of ${launch.unit?.name} does not exist`;
-  return [{ effect: 'exit', answer: 'no', text, remedy: `Create that user, or correct User= in ${launch.unit?.name}` }];
+  return [{ effect: 'exit', answer: 'no', fact: { kind: 'unknown-user', user, unit: launch.unit?.name ?? '' } }];
 }
 
 /** Groups and ACLs show in the group bits, so a file without those is closed to all but its owner. */
@@ -200,6 +192,8 @@ function findAccessFaults({ host, launch, process }: StartContext, user: string,
     );
   });
   if (closed === undefined) return [];
-  const remedy = `Make ${user} the owner of ${data.includes(closed) ? `everything in ${data[0]}` : closed}`;
-  return [{ effect: 'exit', answer: 'no', text: `${closed} is not readable by etcd's user ${user}`, remedy }];
+  const fact: FaultFact = data.includes(closed)
+    ? { kind: 'closed-data', file: closed, user, dataDir: settings['data-dir'] ?? '' }
+    : { kind: 'closed-file', file: closed, user };
+  return [{ effect: 'exit', answer: 'no', fact }];
 }

@@ -1,12 +1,6 @@
 import { isPresent } from '../../model/core/step.ts';
-import {
-  describeSupervisor,
-  type PodError,
-  type StartFault,
-  type SupervisorSample,
-} from '../../model/sample/local-node.ts';
+import type { PodError, StartFault, SupervisorSample } from '../../model/sample/local-node.ts';
 import { quoteLogText } from '../../text/redact-log.ts';
-import { quoteShellArg } from '../../util/strings.ts';
 import { readProgramOutput } from '../host/program-output.ts';
 import { hasJournal, readJournalPart } from '../host/read-journal.ts';
 import { findPodError } from './kubelet-errors.ts';
@@ -59,8 +53,12 @@ export async function inspectSupervisor(
   const podError = isEtcdRunning ? undefined : findPodError(lines, parseJournalTime(lines.at(-1)));
   const report = { ...assessSupervisor(unit, shown, lines), podError };
   if (part !== undefined || !deadline.aborted) return report;
-  const text = `the journal of ${unit.unit} was not read in time`;
-  return { ...report, faults: [...report.faults, { effect: 'supervisor', answer: 'note', text, remedy: '' }] };
+  const fault: StartFault = {
+    effect: 'supervisor',
+    answer: 'note',
+    fact: { kind: 'journal-timeout', unit: unit.unit },
+  };
+  return { ...report, faults: [...report.faults, fault] };
 }
 
 const fatalLine = /\blevel=fatal\b|"command failed"|Failed to start ContainerManager|\]: (?:F\d{4} |panic: |Error: )/;
@@ -113,15 +111,9 @@ function extractMessage(line: string): string {
   return fields.length === 0 ? text : fields.join(': ').replace(/\\+"/g, '"');
 }
 
-function findFailure(supervisor: SupervisorSample): StartFault | undefined {
-  const { unit, state, isEtcd, lastError } = supervisor;
+function findFailure({ unit, state, isEtcd, lastError = '' }: SupervisorSample): StartFault | undefined {
   if (state !== 'failing' || isEtcd) return undefined;
-  return {
-    effect: 'supervisor',
-    answer: 'no',
-    text: `${describeSupervisor(supervisor)}${lastError ? `: ${lastError}` : ''}`,
-    remedy: `Fix that error (journalctl -u ${unit}). Until then, nothing starts etcd after a reboot`,
-  };
+  return { effect: 'supervisor', answer: 'no', fact: { kind: 'supervisor-failing', unit, error: lastError } };
 }
 
 /** Something else starts etcd, such as a kubelet from a snap. A unit whose file was deleted stays active. */
@@ -141,19 +133,14 @@ export function startsAtBoot(shown: UnitProperties): boolean | undefined {
 
 function findBootFault({ unit }: SupervisorSample, shown: UnitProperties): StartFault | undefined {
   if (startsAtBoot(shown) !== false) return undefined;
-  const { LoadState: load, UnitFileState: setting } = shown;
-  const name = quoteShellArg(unit);
+  const { LoadState: load = '', UnitFileState: setting = '' } = shown;
   const fault = { effect: 'supervisor', isSilent: true } as const;
-  if (load !== 'loaded' && load !== 'masked') {
-    const text = `systemd cannot load ${unit}.service (${load})`;
-    const remedy = `Correct the error that systemctl status ${name} shows, and run systemctl daemon-reload`;
-    return { ...fault, answer: 'no', text, remedy };
-  }
+  if (load !== 'loaded' && load !== 'masked')
+    return { ...fault, answer: 'no', fact: { kind: 'unit-not-loaded', unit, state: load } };
   return {
     ...fault,
     // A cluster manager such as Pacemaker can start a unit that is not enabled.
     answer: setting === 'masked' ? 'no' : 'unknown',
-    text: `${unit}.service is ${setting || 'not enabled'}, so systemd does not start it at boot`,
-    remedy: `Run systemctl ${load === 'masked' ? 'unmask' : 'enable'} ${name}`,
+    fact: { kind: load === 'masked' ? 'unit-masked' : 'unit-not-enabled', unit, state: setting },
   };
 }

@@ -1,5 +1,6 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
+import type { FaultFact } from '../../model/sample/fault-facts.ts';
 import type { StartFault } from '../../model/sample/local-node.ts';
 import { isTrueSetting } from '../../model/sample/next-start.ts';
 import { deferredFs } from '../../system/guarded-fs/deferred-fs.ts';
@@ -36,26 +37,23 @@ function inspectSide(context: StartContext, side: Side): StartFault | undefined 
   const unset = [flags.cert, flags.key].filter((flag) => !settings[flag]);
   // A distribution such as RKE2 generates its config file at each start.
   if (unset.length === 2 && (server.sources?.config || isTrueSetting(settings[`${side}auto-tls`]))) return undefined;
-  const toUnsetFault = (effect: StartFault['effect'], flag: string, need: string): StartFault => ({
+  const toUnsetFault = (effect: StartFault['effect'], flag: string, neededBy: string): StartFault => ({
     effect,
     answer: 'no',
-    text: `--${flag} is not set, but ${need} needs it`,
-    remedy: `Set --${flag} in ${configFile}`,
+    fact: { kind: 'tls-flag-unset', flag, neededBy, config: configFile },
   });
   if (unset[0] !== undefined) return toUnsetFault('tls', unset[0], 'an https URL');
   const open = (flag: string) => openPem(context, settings[flag], `--${flag}`);
   const [cert, key, ca] = [open(flags.cert), open(flags.key), open(flags.ca)];
-  const remedy = `Restore the right file, or correct its path in ${configFile}`;
-  const fatal = describePair(cert, key) ?? (ca?.text === undefined ? describeCertificates(ca) : undefined);
-  if (fatal !== undefined) return { effect: 'tls', answer: 'no', text: fatal, remedy };
+  const isCaMissing = ca?.text === undefined;
+  const fatal = checkPair(cert, key, configFile) ?? (isCaMissing ? checkCertificates(ca, configFile) : undefined);
+  if (fatal !== undefined) return { effect: 'tls', answer: 'no', fact: fatal };
   const effect = side ? 'peers' : 'clients';
   // Without a CA file, etcd uses the CAs of the system, which rarely include the cluster's.
   if (!settings[flags.ca] && isTrueSetting(settings[`${side}client-cert-auth`]))
     return { ...toUnsetFault(effect, flags.ca, `--${side}client-cert-auth`), answer: 'unknown' };
-  const text = describeCertificates(ca) ?? (side ? describePeerTrust : describeClientTrust)(context, cert, ca);
-  // Either of two files can be the wrong one, and one of them can be the API server's.
-  if (text === undefined) return checkNames(context, side, cert);
-  return { effect, answer: 'no', text, remedy: 'Undo the last change to the certificates or their paths' };
+  const fact = checkCertificates(ca, configFile) ?? (side ? checkPeerTrust : checkClientTrust)(context, cert, ca);
+  return fact === undefined ? checkNames(context, side, cert) : { effect, answer: 'no', fact };
 }
 
 /** The member list and the API server show which URLs are in use. Without them, the node's own settings do. */
@@ -64,18 +62,18 @@ function checkNames(context: StartContext, side: Side, cert: OptionalPem): Start
   const used = side ? splitUrls(member?.peerUrls.join()) : listApiServerUrls(context);
   const advertised = splitUrls(launch.server.settings[side ? 'initial-advertise-peer-urls' : 'advertise-client-urls']);
   const leaf = cert?.certificates[0];
+  if (cert === undefined || leaf === undefined) return undefined;
   // Peers ignore the advertised URL of a member that they list.
   for (const urls of side && used.length > 0 ? [used] : [used, advertised]) {
     const names = urls.flatMap(({ hostname, protocol }) => (protocol === 'https:' ? stripBrackets(hostname) : []));
     const [name] = names.filter((host) => !isWildcard(host));
-    if (!leaf || !name || names.some((host) => (isIP(host) ? leaf.checkIP(host) : leaf.checkHost(host)))) continue;
+    if (!name || names.some((host) => (isIP(host) ? leaf.checkIP(host) : leaf.checkHost(host)))) continue;
     const own = leaf.subjectAltName?.split(', ').map((entry) => entry.replace(/^[^:]*:/, ''));
     const others = own?.filter((host) => !isLoopback(host) && host !== '0:0:0:0:0:0:0:1') ?? [];
     return {
       effect: side ? 'peers' : 'clients',
       answer: side || urls === used ? 'no' : 'unknown',
-      text: `${cert?.label} is not valid for ${name}${others.length > 0 ? `, only for ${joinFirstFew(others, 2)}` : ''}`,
-      remedy: `Install a certificate and key for ${name}. etcd loads them without a restart`,
+      fact: { kind: 'name-missing', ...cert.names, name, otherNames: joinFirstFew(others, 2) },
     };
   }
   return undefined;
@@ -96,22 +94,17 @@ export function findExpiredCertificates(context: StartContext): readonly StartFa
 
 /** RKE2 and K3s renew an expired certificate at their start. */
 function checkValidity({ launch }: StartContext, cert: OptionalPem): StartFault | undefined {
-  const { validFrom = '', validTo = '' } = cert?.certificates[0] ?? {};
+  if (cert === undefined) return undefined;
+  const { validFrom = '', validTo = '' } = cert.certificates[0] ?? {};
   const isExpired = Date.parse(validTo) < Date.now() && !isGenerated(launch);
   if (!isExpired && !(Date.parse(validFrom) > Date.now())) return undefined;
-  const text = `${cert?.label} ${isExpired ? 'has expired' : 'is not valid yet'}`;
-  return {
-    effect: 'clients',
-    answer: 'no',
-    isSilent: true,
-    text,
-    remedy: 'Check the clock of the host, then renew the certificate',
-  };
+  const kind = isExpired ? 'expired' : 'not-yet-valid';
+  return { effect: 'clients', answer: 'no', isSilent: true, fact: { kind, ...cert.names } };
 }
 
 /** `text` is undefined if the file does not exist. */
 type PemFile = {
-  readonly label: string;
+  readonly names: { readonly file: string; readonly role: string };
   readonly text: string | undefined;
   readonly certificates: readonly X509Certificate[];
 };
@@ -126,53 +119,56 @@ function openPem(context: StartContext, path: string | undefined, role: string):
   if (text === undefined && host.stat(path) !== undefined) return undefined;
   const blocks = text?.match(/^-----BEGIN CERTIFICATE-----[^-]+^-----END CERTIFICATE-----/gm) ?? [];
   const certificates = blocks.flatMap((block) => tryOr(() => [new X509Certificate(block)], []));
-  return { label: `${path} (${role})`, text, certificates };
+  return { names: { file: path, role }, text, certificates };
 }
 
-function describeDamage({ label, text }: PemFile, content: string): string {
-  if (text === undefined) return `${label} does not exist`;
-  return text.trim() === '' ? `${label} is empty` : `${label} has no valid ${content}`;
+function toDamage({ names, text }: PemFile, kind: 'no-certificate' | 'no-private-key', config: string): FaultFact {
+  if (text === undefined) return { kind: 'pem-missing', ...names, config };
+  return { kind: text.trim() === '' ? 'pem-empty' : kind, ...names, config };
 }
 
-const describeCertificates = (file: OptionalPem): string | undefined =>
-  file?.certificates.length === 0 ? describeDamage(file, 'certificate') : undefined;
+const toOtherFile = ({ names }: PemFile) => ({ otherFile: names.file, otherRole: names.role });
 
-function describePair(cert: OptionalPem, key: OptionalPem): string | undefined {
-  const damage = describeCertificates(cert);
+const checkCertificates = (file: OptionalPem, config: string): FaultFact | undefined =>
+  file?.certificates.length === 0 ? toDamage(file, 'no-certificate', config) : undefined;
+
+function checkPair(cert: OptionalPem, key: OptionalPem, config: string): FaultFact | undefined {
+  const damage = checkCertificates(cert, config);
   if (damage !== undefined || key === undefined) return damage;
   const block = /^-----BEGIN ((?:RSA |EC )?PRIVATE KEY)-----[^-]+^-----END \1-----/m.exec(key.text ?? '')?.[0];
   const privateKey = block && tryOr(() => createPrivateKey(block), undefined);
-  if (!privateKey) return describeDamage(key, 'private key');
+  if (!privateKey) return toDamage(key, 'no-private-key', config);
   const matches = tryOr(() => cert?.certificates[0]?.checkPrivateKey(privateKey), false);
-  return matches === false ? `${key.label} does not match ${cert?.label}` : undefined;
+  if (cert === undefined || matches !== false) return undefined;
+  return { kind: 'key-mismatch', ...key.names, ...toOtherFile(cert), config };
 }
 
 /** The other members have certificates from the same CA, unless a rotation is under way. */
-function describePeerTrust({ launch }: StartContext, cert: OptionalPem, ca: OptionalPem): string | undefined {
+function checkPeerTrust({ launch }: StartContext, cert: OptionalPem, ca: OptionalPem): FaultFact | undefined {
   const isAlsoClient = ca !== undefined && !launch.server.settings['peer-client-cert-file'];
   return (
-    describeIssuer(cert, ca) ??
-    describeUsage(cert, 'serverAuth') ??
-    (isAlsoClient ? describeUsage(cert, 'clientAuth') : undefined)
+    checkIssuer(cert, ca) ??
+    checkUsage(cert, 'serverAuth') ??
+    (isAlsoClient ? checkUsage(cert, 'clientAuth') : undefined)
   );
 }
 
 /** Servers and clients can have separate CAs, so only the API server's files show what must verify what. */
-function describeClientTrust(context: StartContext, cert: OptionalPem, ca: OptionalPem): string | undefined {
+function checkClientTrust(context: StartContext, cert: OptionalPem, ca: OptionalPem): FaultFact | undefined {
   const { apiServer } = context;
   const urls = listApiServerUrls(context);
   const open = (path: string | undefined, role: string) =>
     urls.length === 0 ? undefined : openPem(context, path, `the API server's ${role}`);
   return (
-    describeUsage(cert, 'serverAuth') ??
-    describeIssuer(cert, open(apiServer?.ca, 'CA')) ??
-    describeIssuer(open(apiServer?.cert, 'certificate'), ca)
+    checkUsage(cert, 'serverAuth') ??
+    checkIssuer(cert, open(apiServer?.ca, 'CA')) ??
+    checkIssuer(open(apiServer?.cert, 'certificate'), ca)
   );
 }
 
-function describeIssuer(cert: OptionalPem, ca: OptionalPem): string | undefined {
+function checkIssuer(cert: OptionalPem, ca: OptionalPem): FaultFact | undefined {
   const [leaf, ...intermediates] = cert?.certificates ?? [];
-  if (leaf === undefined || !ca?.certificates.length) return undefined;
+  if (cert === undefined || leaf === undefined || !ca?.certificates.length) return undefined;
   const isSigned = (subject: X509Certificate, issuer: X509Certificate) =>
     subject.fingerprint256 === issuer.fingerprint256 ||
     (subject.issuer === issuer.subject && tryOr(() => subject.verify(issuer.publicKey), false));
@@ -182,10 +178,11 @@ function describeIssuer(cert: OptionalPem, ca: OptionalPem): string | undefined 
     if (ca.certificates.some((root) => isSigned(link, root))) return undefined;
     for (const issuer of intermediates) if (isSigned(link, issuer)) chain.add(issuer);
   }
-  return `${ca.label} does not verify ${cert?.label}`;
+  return { kind: 'untrusted', ...ca.names, ...toOtherFile(cert) };
 }
 
-function describeUsage(cert: OptionalPem, usage: 'serverAuth' | 'clientAuth'): string | undefined {
+function checkUsage(cert: OptionalPem, usage: 'serverAuth' | 'clientAuth'): FaultFact | undefined {
   const leaf = cert?.certificates[0];
-  return leaf && !listKeyUsages(leaf).includes(usage) ? `${cert?.label} lacks the key usage ${usage}` : undefined;
+  if (cert === undefined || leaf === undefined || listKeyUsages(leaf).includes(usage)) return undefined;
+  return { kind: 'usage-missing', ...cert.names, usage };
 }

@@ -1,5 +1,6 @@
+import { listFaults } from '../../model/commands/fault-advice.ts';
 import { hasResponded, isOnThisHost } from '../../model/sample/access.ts';
-import { faultEffects, listFaults } from '../../model/sample/local-node.ts';
+import { faultEffects } from '../../model/sample/local-node.ts';
 import type { ClientProbe, ClusterSample, LocalNode, MemberSample } from '../../model/sample/sample.ts';
 import { isDue } from '../../util/time.ts';
 import type { NodeWatcher } from '../host/local-hosts.ts';
@@ -65,7 +66,7 @@ export function watchLocalNode(connection: LocalConnection, signal: AbortSignal)
 }
 
 const uninspected: LocalNode = {
-  faults: [{ effect: 'exit', answer: 'note', text: 'the files of its next start could not be read', remedy: '' }],
+  faults: [{ effect: 'exit', answer: 'note', fact: { kind: 'uninspected' } }],
 };
 
 const hasTrouble = ({ faults, apiServer, supervisor }: LocalNode): boolean =>

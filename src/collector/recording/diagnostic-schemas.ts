@@ -37,6 +37,7 @@ import {
   walEventKinds,
 } from '../../model/sample/past-sample.ts';
 import { type FieldSchemas, zNumber, zSeconds, zText, zTime, zUnsigned } from './field-schemas.ts';
+import { toLegacyBrief } from './legacy-wording.ts';
 import { unusualStartSchema, writesSchema } from './section-schemas.ts';
 
 // Schemas for the results of the automatic diagnostics.
@@ -89,6 +90,7 @@ const warning = z.object({
   count: zNumber,
   text: zText,
   title: zText.optional(),
+  adviceId: zText.optional(),
   advice: zText.optional(),
   finding: warningFinding.optional(),
 } satisfies FieldSchemas<LoggedWarning>);
@@ -98,6 +100,7 @@ const start = z.object({
   at: zTime,
   lastLine: zText,
   title: zText.optional(),
+  adviceId: zText.optional(),
   advice: zText.optional(),
 } satisfies FieldSchemas<UnfinishedStart>);
 
@@ -172,12 +175,16 @@ const otherHistory = z.object({
   conflict: z.enum(historyConflicts),
 } satisfies FieldSchemas<OtherHistory>);
 
-const complaint = z.object({
-  text: zText,
-  advice: zText,
-  lastAt: zTime,
-  isOwnError: z.boolean(),
-} satisfies FieldSchemas<ClientComplaint>);
+const complaint = z
+  .object({
+    text: zText,
+    brief: zText.optional(),
+    adviceId: zText.optional(),
+    advice: zText.optional(),
+    lastAt: zTime,
+    isOwnError: z.boolean(),
+  })
+  .transform(({ brief, ...rest }): ClientComplaint => ({ ...rest, brief: brief ?? toLegacyBrief(rest.text) }));
 
 const emptyStart = z.object({ at: zTime, dataDir: zText } satisfies FieldSchemas<EmptyStart>);
 

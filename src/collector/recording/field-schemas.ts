@@ -1,8 +1,9 @@
 import * as z from 'zod';
 import { maxMetricValue } from '../../model/sample/metric-set.ts';
-import { type ErrorCode, type ErrorKind, errorCodes, errorKinds, type SampleError } from '../../model/sample/sample.ts';
+import { errorCodes, errorKinds, type SampleError } from '../../model/sample/sample.ts';
 import { shorten, shortenAll } from '../../text/shorten.ts';
 import { maxDateMs } from '../../util/time.ts';
+import { inferLegacyCode } from './legacy-wording.ts';
 
 // zod generates its parsers at run time by default. The executable has no JIT, and would interpret them.
 z.config({ jitless: true });
@@ -55,30 +56,10 @@ export const recordedError = z
     kind: z.enum(errorKinds),
     code: zErrorCode,
     text: zText,
+    problem: z.object({ text: zText, brief: zText }).optional(),
     attempts: zAttempts.optional(),
   } satisfies FieldSchemas<SampleError>)
   .overwrite((error) => {
     const legacy = error.code === undefined ? inferLegacyCode(error) : undefined;
     return legacy === undefined ? error : { ...error, code: legacy };
   });
-
-/** The messages of releases that stored no codes: up to 0.8, and up to 0.11 for TLS. This list is frozen. */
-const legacyMessages: readonly (readonly [ErrorKind, RegExp, ErrorCode])[] = [
-  ['refused', /^connection refused|^nothing listens on/, 'port-closed'],
-  ['refused', /^no route to/, 'no-route'],
-  ['refused', /^not permitted to connect/, 'connect-forbidden'],
-  ['timeout', /^\S+ could not be connected to/, 'connect-timeout'],
-  ['auth', /no password is sent/, 'password-withheld'],
-  ['auth', /user name is empty/, 'user-required'],
-  ['auth', /authentication failed/, 'wrong-password'],
-  ['auth', /permission denied/, 'permission-denied'],
-  ['tls', /^the certificate of .* expired on/, 'server-cert-expired'],
-  ['tls', /^the certificate of .* is not signed by/, 'server-ca-unknown'],
-  ['tls', /^the certificate of .* is not valid for that name/, 'server-name-mismatch'],
-  ['tls', /^the client certificate .* expired on/, 'client-cert-expired'],
-  ['tls', /^the server requires a client certificate/, 'client-cert-missing'],
-  ['tls', /^the server rejects the client certificate/, 'client-cert-rejected'],
-];
-
-const inferLegacyCode = (error: SampleError): ErrorCode | undefined =>
-  legacyMessages.find(([kind, pattern]) => kind === error.kind && pattern.test(error.text))?.[2];

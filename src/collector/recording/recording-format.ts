@@ -1,4 +1,6 @@
 import * as z from 'zod';
+import { findLoggedAdvice } from '../../model/commands/log-advice.ts';
+import type { AutoDiagnostics } from '../../model/sample/auto-diagnostics.ts';
 import type { LeaseClock, MaintenanceLock } from '../../model/sample/lock-sample.ts';
 import type { MetricSet } from '../../model/sample/metric-set.ts';
 import * as samples from '../../model/sample/sample.ts';
@@ -232,11 +234,20 @@ export function toRecordedSample(
       host: entry.host && { ...entry.host, startFaults: toRecordedFaults(entry.host.startFaults) },
     })),
     localNode: sample.localNode && { ...sample.localNode, faults: toRecordedFaults(sample.localNode.faults) },
+    diagnostics: sample.diagnostics && addComplaintAdvice(sample.diagnostics),
     endpoints: sample.endpoints.map(({ cluster, ...entry }) => ({
       ...entry,
       cluster: cluster && { ...cluster, revision: cluster.revision?.toString() },
     })),
   };
+}
+
+/** Releases up to 0.18 require the wording of a complaint's advice. */
+function addComplaintAdvice(diagnostics: AutoDiagnostics): AutoDiagnostics {
+  const { complaint } = diagnostics;
+  return complaint
+    ? { ...diagnostics, complaint: { ...complaint, advice: findLoggedAdvice(complaint) ?? '' } }
+    : diagnostics;
 }
 
 function toRecordedMetrics({ set, ...rest }: samples.MetricsSample, shapeId: (set: MetricSet) => number) {

@@ -1,4 +1,6 @@
 import * as z from 'zod';
+import { describeFault } from '../../model/commands/fault-advice.ts';
+import { type FaultFact, faultFields } from '../../model/sample/fault-facts.ts';
 import {
   type CaFile,
   caFlags,
@@ -49,6 +51,7 @@ import {
 } from '../../model/sample/peer-port-sample.ts';
 import { type ClientProbe, type LocalNode, maxPolledMembers, type StartFlags } from '../../model/sample/sample.ts';
 import * as writes from '../../model/sample/writes-sample.ts';
+import { getOwn } from '../../util/json.ts';
 import {
   type FieldSchemas,
   recordedError,
@@ -59,6 +62,7 @@ import {
   zTime,
   zUnsigned,
 } from './field-schemas.ts';
+import { omitLegacyDirectories, toLegacyProblem } from './legacy-wording.ts';
 
 // Schemas for the optional sections of a sample: nodes, hosts, peer ports and WAL writes.
 
@@ -152,18 +156,32 @@ const nextStart = z.object({
 const storedDoubts = { no: undefined, unknown: 'possible', note: 'caveat' } as const;
 const storedAnswers = { certain: 'no', possible: 'unknown', caveat: 'note' } as const;
 
+/** The wording is stored beside the facts for releases up to 0.18, which require it, and for unknown kinds. */
 export const toRecordedFaults = (faults: readonly StartFault[] | undefined) =>
-  faults?.map(({ answer, ...fault }) => ({ ...fault, doubt: storedDoubts[answer] }));
+  faults?.map((fault) => {
+    const { answer, fact, brief, ...stored } = describeFault(fault);
+    return { ...stored, doubt: storedDoubts[answer], fact: fact.kind === 'recorded' ? undefined : fact };
+  });
 
 const startFault = z
   .object({
     effect: z.enum(faultEffects),
     doubt: z.enum(['possible', 'caveat']).optional(),
     isSilent: z.boolean().optional(),
+    fact: z.record(z.string().max(40), zText).optional(),
+    pending: z.object({ files: zTexts, keys: zTexts }).optional(),
     text: zText,
     remedy: zText,
   })
-  .transform(({ doubt, ...fault }): StartFault => ({ ...fault, answer: storedAnswers[doubt ?? 'certain'] }));
+  .transform(({ doubt, fact, text, remedy, ...fault }): StartFault => {
+    const wording: FaultFact = { kind: 'recorded', text, brief: omitLegacyDirectories(text), remedy };
+    return { ...fault, answer: storedAnswers[doubt ?? 'certain'], fact: isKnownFact(fact) ? fact : wording };
+  });
+
+function isKnownFact(fact: Readonly<Record<string, string>> | undefined): fact is FaultFact {
+  const fields: readonly string[] | undefined = getOwn(faultFields, fact?.kind ?? '');
+  return fields?.every((name) => fact?.[name] !== undefined) === true;
+}
 
 const inspection = z.object({
   launchFile: zText.optional(),
@@ -183,7 +201,12 @@ const supervisor = z.object({
   lastError: zText.optional(),
 } satisfies FieldSchemas<SupervisorSample>);
 
-const clientProbe = z.object({ endpoint: zText, error: recordedError.optional() } satisfies FieldSchemas<ClientProbe>);
+const clientError = recordedError.overwrite((error) => {
+  const problem = error.problem ?? toLegacyProblem(error);
+  return problem === undefined ? error : { ...error, problem };
+});
+
+const clientProbe = z.object({ endpoint: zText, error: clientError.optional() } satisfies FieldSchemas<ClientProbe>);
 
 export const localNodeSchema = z.object({
   memberId: zText.optional(),

@@ -1,4 +1,4 @@
-import type { ErrorCode, ErrorKind, SampleError } from '../../model/sample/sample.ts';
+import type { ErrorCode, ErrorKind, ErrorProblem, SampleError } from '../../model/sample/sample.ts';
 import type { DeadlineErrors } from '../../system/deadline.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { shorten } from '../../text/shorten.ts';
@@ -8,6 +8,7 @@ type EtcdErrorOptions = {
   readonly code?: ErrorCode | undefined;
   /** The gRPC status code of the server's response. */
   readonly grpcCode?: number | undefined;
+  readonly problem?: ErrorProblem | undefined;
 };
 
 /** A failed request. Logic reads `kind` and `errorCode`, and the message is for people. */
@@ -15,6 +16,7 @@ export class EtcdError extends Error {
   readonly kind: ErrorKind;
   readonly errorCode: ErrorCode | undefined;
   readonly grpcCode: number | undefined;
+  readonly problem: ErrorProblem | undefined;
 
   constructor(kind: ErrorKind, text: string, options: EtcdErrorOptions = {}) {
     super(shorten(text), { cause: options.cause });
@@ -22,12 +24,14 @@ export class EtcdError extends Error {
     this.kind = kind;
     this.errorCode = options.code;
     this.grpcCode = options.grpcCode;
+    this.problem = options.problem && { text: shorten(options.problem.text), brief: shorten(options.problem.brief) };
   }
 }
 
 export function toSampleError(error: unknown): SampleError {
   if (!(error instanceof EtcdError)) return { kind: 'other', text: shorten(errorMessage(error)) };
-  return { kind: error.kind, ...(error.errorCode && { code: error.errorCode }), text: error.message };
+  const { kind, errorCode: code, message: text, problem } = error;
+  return { kind, ...(code && { code }), text, ...(problem && { problem }) };
 }
 
 export const createDeadlineErrors = (timeoutMessage: string): DeadlineErrors => ({

@@ -1,4 +1,5 @@
 import type { X509Certificate } from 'node:crypto';
+import { basename } from 'node:path';
 import { certificateUsages, type PeerCertificate } from '../../model/sample/peer-port-sample.ts';
 import type { TlsErrorCode } from '../../model/sample/sample.ts';
 import { shorten } from '../../text/shorten.ts';
@@ -27,11 +28,16 @@ export function explainServerCertError(
   const label = `the certificate of ${host}${certificate === undefined ? '' : ` (${formatDn(certificate.subject)})`}`;
   // With --auto-tls, etcd signs a certificate that has only this name.
   if (untrustedCodes.has(code) && certificate?.subject === 'O=etcd' && certificate.issuer === certificate.subject)
-    return tlsError('server-auto-tls', `${label} is self-signed, as with --auto-tls: pass --insecure-skip-tls-verify`);
+    return adviseOption(
+      'server-auto-tls',
+      () => `${label} is self-signed, as with --auto-tls`,
+      'pass --insecure-skip-tls-verify',
+    );
   if (untrustedCodes.has(code)) {
-    const trustedCa = tls.files.ca ?? 'any trusted CA';
     const issuer = certificate === undefined ? '' : `; it was issued by ${formatDn(certificate.issuer)}`;
-    return tlsError('server-ca-unknown', `${label} is not signed by ${trustedCa}${issuer}: pass that CA with --cacert`);
+    const describe: DescribeProblem = (format) =>
+      `${label} is not signed by ${format(tls.files.ca ?? 'any trusted CA')}${issuer}`;
+    return adviseOption('server-ca-unknown', describe, 'pass that CA with --cacert');
   }
   const { validFrom = '', validTo = '' } = certificate ?? {};
   if (code === 'CERT_HAS_EXPIRED')
@@ -41,9 +47,10 @@ export function explainServerCertError(
   if (code === 'CERT_NOT_YET_VALID') return tlsError('server-cert-not-yet-valid', formatNotYetValid(label, validFrom));
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
     const names = certificate?.subjectAltName?.replaceAll(/IP Address:|DNS:/g, '');
-    return tlsError(
+    return adviseOption(
       'server-name-mismatch',
-      `${label} is not valid for that name, only for ${names ?? 'no host'}: use one of these as the endpoint, or reissue it with this name`,
+      () => `${label} is not valid for that name, only for ${names ?? 'no host'}`,
+      'use one of these as the endpoint, or reissue it with this name',
     );
   }
   return tlsError(undefined, `${label} was not accepted: ${code}`);
@@ -63,25 +70,41 @@ export function explainTlsAlert(code: string, message: string, tls: TlsMaterial 
     );
   if (!/CERT|UNKNOWN_CA|HANDSHAKE_FAILURE|ACCESS_DENIED/.test(name)) return undefined;
   if (clientCert === undefined)
-    return tlsError(
+    return adviseOption(
       'client-cert-missing',
-      `the server requires a client certificate: pass one with --cert and --key (${formatAlert(name)})`,
+      () => 'the server requires a client certificate',
+      `pass one with --cert and --key (${formatAlert(name)})`,
     );
   const { validFrom, validTo, issuer } = clientCert;
-  const label = `the client certificate ${files.cert}`;
+  const { cert: file = '' } = files;
+  const label = `the client certificate ${file}`;
   if (Date.parse(validTo) < Date.now())
     return tlsError('client-cert-expired', `${label} expired on ${formatCertDate(validTo)}: renew it`);
   if (Date.parse(validFrom) > Date.now())
     return tlsError('client-cert-not-yet-valid', formatNotYetValid(label, validFrom));
   if (!listKeyUsages(clientCert).includes('clientAuth'))
-    return tlsError('client-cert-usage', `${label} lacks the key usage clientAuth: pass one that has it`);
-  return tlsError(
+    return adviseOption(
+      'client-cert-usage',
+      (format) => `the client certificate ${format(file)} lacks the key usage clientAuth`,
+      'pass one that has it',
+    );
+  return adviseOption(
     name === 'UNKNOWN_CA' ? 'client-ca-unknown' : 'client-cert-rejected',
-    `the server rejects ${label}, issued by ${formatDn(issuer)} (${formatAlert(name)}): use one signed by a CA that it trusts`,
+    (format) =>
+      `the server rejects the client certificate ${format(file)}, issued by ${formatDn(issuer)} (${formatAlert(name)})`,
+    'use one signed by a CA that it trusts',
   );
 }
 
 const tlsError = (code: TlsErrorCode | undefined, text: string) => new EtcdError('tls', text, { code });
+
+type DescribeProblem = (formatPath: (path: string) => string) => string;
+
+/** Creates an error whose advice is about etcdoc's own options. */
+function adviseOption(code: TlsErrorCode, describe: DescribeProblem, advice: string): EtcdError {
+  const problem = { text: describe((path) => path), brief: describe((path) => basename(path)) };
+  return new EtcdError('tls', `${problem.text}: ${advice}`, { code, problem });
+}
 
 const alertNames: Readonly<Record<string, string>> = {
   40: 'HANDSHAKE_FAILURE',

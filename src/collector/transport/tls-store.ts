@@ -1,11 +1,11 @@
 import type { X509Certificate } from 'node:crypto';
 import type { SecureContext } from 'node:tls';
-import { omitOptionAdvice } from '../../model/sample/local-node.ts';
 import { toCredentialFile } from '../../system/credential-file.ts';
 import { readCertificates, readKeyPair, readTrustedCas, type TrustedCas } from '../../system/pem/pem-files.ts';
 import { buildSecureContext } from '../../system/pem/secure-context.ts';
 import { type WatchedFiles, watchFiles } from '../../system/watched-files.ts';
 import { errorMessage } from '../../text/errors.ts';
+import { AdvisedError } from '../../util/advised-error.ts';
 import type { TlsFiles } from './connection.ts';
 import { EtcdError } from './etcd-error.ts';
 
@@ -45,8 +45,11 @@ function createStore(files: TlsFiles): TlsStore {
     try {
       return loadTls(files, previous ? {} : files, previous?.isCaIntact === true);
     } catch (error) {
-      if (!files.isDiscovered || previous?.context) throw new EtcdError('tls', errorMessage(error), { cause: error });
-      const failure = new EtcdError('tls', omitOptionAdvice(errorMessage(error)));
+      const problem = error instanceof AdvisedError ? error.problem : undefined;
+      if (!files.isDiscovered || previous?.context)
+        throw new EtcdError('tls', errorMessage(error), { cause: error, problem });
+      // The user gave no option, so advice on options does not apply.
+      const failure = new EtcdError('tls', problem?.text ?? errorMessage(error), { problem });
       return { files, context: undefined, clientCertificate: undefined, isCaIntact: false, failure };
     }
   });

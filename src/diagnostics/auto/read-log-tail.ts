@@ -132,7 +132,8 @@ export async function readClientComplaint(
   return (
     row && {
       text: shorten(row.description),
-      advice: shorten(row.advice ?? pickAdvice(row.pattern, row.example)),
+      brief: shorten(row.name),
+      adviceId: row.advice ?? pickAdvice(row.pattern, row.example),
       lastAt: Math.round(row.last ?? now),
       isOwnError: row.pattern === clientExitPattern || row.pattern === managerFailedKind,
     }
@@ -189,10 +190,9 @@ export async function readUnfinishedStart(
   const { at, last } = start;
   if ((await readWalTime(server.location)) > (last.at ?? at) + sameExitMs) return undefined;
   const pattern = matchLogPattern(last);
-  const explanation = pattern &&
-    pattern.severity !== 'info' &&
-    !pattern.isFallback && { title: pattern.title, advice: pattern.advice };
-  return { memberId: server.memberId, at, lastLine: formatExitLine(last), ...explanation };
+  const unfinished = { memberId: server.memberId, at, lastLine: formatExitLine(last) };
+  if (pattern === undefined || pattern.severity === 'info' || pattern.isFallback) return unfinished;
+  return { ...unfinished, title: pattern.title, adviceId: pattern.advice };
 }
 
 /** Go prints panics and flag errors without a timestamp. At the end of etcd's output file, the mtime is used. */

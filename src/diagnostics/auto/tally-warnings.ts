@@ -114,7 +114,7 @@ function toWarning(kind: LogKind, { line, occurrences }: Group): LoggedWarning {
     count: times.length,
     text,
     title: blocksJoin(kind, line) ? (kind.describe?.(getMessageWithError(line), line) ?? kind.title) : undefined,
-    advice: pickAdvice(kind, line) || undefined,
+    adviceId: pickAdvice(kind, line),
     finding: kind.isMeasured || isOnlyContext(kind, line) ? undefined : finding,
   };
 }

@@ -3,6 +3,7 @@ import type { AutoDiagnostics } from '../../model/sample/auto-diagnostics.ts';
 import type { LoggedWarning } from '../../model/sample/log-sample.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
 import { shorten } from '../../text/shorten.ts';
+import { AdvisedError } from '../../util/advised-error.ts';
 import { type LogFollower, openLogFollower } from './follow-log.ts';
 import type { FindServers, LocalServer } from './local-servers.ts';
 import type { WarningTally } from './tally-warnings.ts';
@@ -102,8 +103,8 @@ async function readWarnings(log: FollowedLog, signal: AbortSignal): Promise<numb
   const { memberId } = log.server;
   log.error = undefined;
   const chunks = await log.follower.read(signal).catch((error: Error) => {
-    // The rest of the message is advice, which `etcdoc diagnose logs` prints.
-    log.error = shorten(error.message.replace(/; .*/s, ''));
+    // `etcdoc diagnose logs` prints the advice.
+    log.error = shorten(error instanceof AdvisedError ? error.problem.text : error.message);
     return undefined;
   });
   let count = 0;

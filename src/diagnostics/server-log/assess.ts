@@ -1,5 +1,6 @@
 import { decisiveMessage, reportsFailure } from '../../inspect/model/about-etcd.ts';
-import { describeProbe, formatExitAdvice } from '../../model/commands/exit-advice.ts';
+import { describeProbe } from '../../model/commands/exit-advice.ts';
+import type { LogAdviceId } from '../../model/commands/log-advice.ts';
 import type { Level, Severity } from '../../model/core/severity.ts';
 import { findLoggedLoop } from '../../model/history/episodes/crash-loop.ts';
 import { formatDuration, formatSeconds, joinLabels } from '../../util/format.ts';
@@ -21,7 +22,7 @@ import { type RankedRow, rankRows } from './rank.ts';
 import type { LogReadResult } from './read.ts';
 import { explainEmptyLog, isNearLogEnd, recentLogLabel, summarizeLogGaps } from './read-summary.ts';
 import { describeRestarts, overlappingStopsKind } from './restarts.ts';
-import { describeLargeResponses, listAdvice } from './slow-requests.ts';
+import { describeLargeResponses } from './slow-requests.ts';
 import { describeStop } from './stops.ts';
 import { areLinesUsual, type KnownLatency } from './usual-lines.ts';
 
@@ -33,7 +34,7 @@ export type LogSummaryRow = RankedRow & {
   readonly description: string;
   readonly name: string;
   /** Replaces the advice of the pattern. */
-  readonly advice?: string | undefined;
+  readonly advice?: LogAdviceId | undefined;
   readonly isUsual?: boolean | undefined;
   /** The problem rules out OK, however long ago it was. */
   readonly isLasting?: boolean | undefined;
@@ -91,7 +92,7 @@ export function buildLogRows(
     if (stats.example.quotedIn !== undefined) return { ...row, description: describeQuote(row) };
     if (stats.exits?.hasRecovered !== undefined) return withRecovery(row, stats.exits);
     const large = describeLargeResponses(stats);
-    if (large !== undefined) return { ...row, description: `${row.description}: ${large}`, advice: largeAdvice };
+    if (large !== undefined) return { ...row, description: `${row.description}: ${large}`, advice: 'large-responses' };
     return withRestarts(row, members, end, formatScope);
   });
   const ranked = rankRows(rows);
@@ -122,8 +123,6 @@ function withRestarts(
   const description = `systemd's restart counter is at ${counter}${formatScope(members.filter((member) => member.restartCounter === counter))}`;
   return { ...row, severity: 'warning', description, name: description };
 }
-
-const largeAdvice = `These requests were probably slow because of their size. ${listAdvice} To find the client, run etcdoc diagnose clients.`;
 
 /** An unreachable peer is how quorum is lost rather than why, and the row of the lost quorum names the peers. */
 function putQuorumFirst(rows: readonly LogSummaryRow[]): LogSummaryRow[] {
@@ -162,7 +161,7 @@ function withKubelet(row: LogSummaryRow, { history, probe }: MemberEvidence, sco
     return loop === undefined ? row : { ...row, description: `${row.description}; ${restarts}` };
   const reason = probe === undefined ? 'and reports no error' : describeProbe(probe);
   const name = `etcd ${loop ? 'keeps being' : 'was'} ${isStop ? 'stopped' : 'killed'}${scope} ${reason}`;
-  const advice = formatExitAdvice(probe === undefined ? 'stopped-by-kubelet' : 'liveness-probe');
+  const advice = probe === undefined ? 'exit:stopped-by-kubelet' : 'exit:liveness-probe';
   // The failed requests of a frozen etcd precede the kill, so their times do not link them to it.
   const isFinalExit = row.isFinalExit || probe === 'killed';
   return { ...row, severity: 'warning', isFinalExit, name, description: `${name} (${restarts})`, advice };

@@ -62,8 +62,7 @@ export const slowApiServerKind: LogKind = {
   id: 'api-server-slow',
   title: 'slow API server request',
   severity: 'warning',
-  advice:
-    'A Kubernetes API request took more than 500 ms. If etcd logged nothing slow at that time, the cause is a large response, a webhook or the API server itself.',
+  advice: 'api-server-slow',
 };
 
 /** Reads the specified files, or else all local logs. Returns undefined if canceled. */

@@ -1,4 +1,3 @@
-import { formatExitAdvice } from '../../model/commands/exit-advice.ts';
 import { formatBytes } from '../../util/format.ts';
 import { formatExampleLine } from './format-line.ts';
 import { copyString } from './parse/line-meta.ts';
@@ -53,53 +52,50 @@ export const exitKinds = {
     id: 'out-of-memory',
     title: 'OOM killed',
     severity: 'critical',
-    advice: formatExitAdvice('out-of-memory'),
+    advice: 'exit:out-of-memory',
   },
   execFailed: {
     id: 'not-run',
     title: 'failed to start',
     severity: 'critical',
-    advice: formatExitAdvice('not-run'),
+    advice: 'exit:not-run',
   },
   timedOut: {
     id: 'service-timeout',
     title: 'service timed out',
     severity: 'warning',
-    advice:
-      'systemd killed etcd because starting or stopping took too long. Startup lasts until the member has a leader, so start the other members too.',
+    advice: 'service-timeout',
   },
   watchdog: {
     id: 'watchdog',
     title: 'killed by the watchdog',
     severity: 'warning',
-    advice: formatExitAdvice('watchdog'),
+    advice: 'exit:watchdog',
   },
   killed: {
     id: 'killed',
     title: 'killed',
     severity: 'warning',
-    advice:
-      'etcd received SIGKILL: from the OOM killer (see the kernel log), from kubelet or systemd after a slow stop, or from a person.',
+    advice: 'killed',
   },
   startLimit: {
     id: 'start-limit',
     title: 'systemd gave up',
     severity: 'critical',
-    advice: formatExitAdvice('start-limit'),
+    advice: 'exit:start-limit',
   },
   failed: {
     id: 'service-failed',
     title: 'service failed',
     severity: 'warning',
-    advice: 'The service exited abnormally. See the preceding log lines.',
+    advice: 'service-failed',
     variants: fatalErrors,
   },
   stopped: {
     id: 'stopped',
     title: 'stopped',
     severity: 'info',
-    advice:
-      'etcd was asked to stop, or its host shut down. Kubelet stops it when its manifest changes or its probe fails.',
+    advice: 'stopped',
   },
 } as const satisfies Readonly<Record<string, LogKind>>;
 

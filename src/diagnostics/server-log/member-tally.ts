@@ -85,22 +85,21 @@ export const unfinishedStartKind: LogKind = {
   title: 'start not finished',
   severity: 'warning',
   explains: ['service-timeout', ...clientFailures],
-  advice:
-    'etcd started, but never logged "ready to serve client requests". Unless the log is cut short, it was waiting for its database, for DNS or for a majority of members.',
+  advice: 'unfinished-start',
 };
 
 export const restartedKind: LogKind = {
   id: 'restarted',
   title: 'restarted by systemd',
   severity: 'info',
-  advice: 'The restart counter shows how often etcd has exited since it was last started by hand or at boot.',
+  advice: 'restarted',
 };
 
 const suppressedKind: LogKind = {
   id: 'suppressed',
   title: 'log lines dropped',
   severity: 'info',
-  advice: 'journald rate-limits the lines of a service.',
+  advice: 'suppressed',
 };
 
 export const createMemberTally = (): MemberTally => ({

@@ -38,8 +38,7 @@ export const overlappingStopsKind: LogKind = {
   title: 'quorum lost during restarts',
   severity: 'warning',
   explains: peerLoss,
-  advice:
-    'A majority of the members must keep running. Restart one member at a time, and wait until it serves clients before you stop the next one.',
+  advice: 'overlapping-stops',
 };
 
 /** The clocks of healthy members differ by less than this, and some formats have only whole seconds. */

@@ -54,8 +54,6 @@ export function parseSlowRequest(line: LogLine): LoggedRequest | undefined {
   return line.level === 'debug' && request.seconds < slowSeconds ? undefined : request;
 }
 
-export const listAdvice = 'Paginate large lists, or replace them with a watch.';
-
 /** The size of the response to a slow request, if it is 1 MB or more. This is much cheaper than parsing the request. */
 export function readLargeResponse({ fields, message }: LogLine): number | undefined {
   const size =

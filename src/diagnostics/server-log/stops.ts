@@ -1,4 +1,5 @@
 import { formatExitAdvice } from '../../model/commands/exit-advice.ts';
+import { formatLogAdvice } from '../../model/commands/log-advice.ts';
 import { formatDuration } from '../../util/format.ts';
 import type { MemberEvidence } from './evidence.ts';
 import { exitKinds } from './exits.ts';
@@ -21,7 +22,8 @@ export function adviseOnStop(down: readonly MemberEvidence[]): string | undefine
   if (stopped.every((member) => getSignal(member) === 'SIGINT'))
     return 'stopped: SIGINT usually comes from Ctrl-C in the terminal that runs etcd. Start it again.';
   const isEarly = stopped.some((member) => (measureLastRun(member) ?? maxShortRunMs) < maxShortRunMs);
-  if (!isEarly) return `stopped: ${exitKinds.stopped.advice} If this was not planned, see the journal of its host.`;
+  if (!isEarly)
+    return `stopped: ${formatLogAdvice(exitKinds.stopped.advice)} If this was not planned, see the journal of its host.`;
   return `stopped: Another program stopped etcd soon after its start. If this was not planned and etcd runs in a pod, check the kubelet. ${formatExitAdvice('stopped-by-kubelet')}`;
 }
 

@@ -224,11 +224,12 @@ const exitAdvice = {
   },
 } as const satisfies Readonly<Record<string, ExitAdvice>>;
 
-type ExitAdviceId = keyof typeof exitAdvice;
+export type ExitAdviceId = keyof typeof exitAdvice;
+
+export const isExitAdviceId = (id: string): id is ExitAdviceId => Object.hasOwn(exitAdvice, id);
 
 /** Recordings of a newer release can contain unknown ids. */
-export const getExitAdvice = (id: string): ExitAdvice =>
-  exitAdvice[Object.hasOwn(exitAdvice, id) ? (id as ExitAdviceId) : 'fatal'];
+export const getExitAdvice = (id: string): ExitAdvice => exitAdvice[isExitAdviceId(id) ? id : 'fatal'];
 
 /** The advice as prose, for the report of a log. */
 export function formatExitAdvice(id: ExitAdviceId): string {

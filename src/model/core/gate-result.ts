@@ -59,6 +59,8 @@ export type Refusal<Id extends string = string> = {
 /** Set if a check also reports the reason while nobody asks a gate. */
 type RestartWarning = {
   readonly check: CheckId;
+  /** Replaces the reason in a headline. */
+  readonly shortReason?: string | undefined;
   readonly effect?: string | undefined;
   readonly evidence?: string | undefined;
   readonly losesData?: boolean | undefined;

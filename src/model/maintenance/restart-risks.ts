@@ -1,6 +1,7 @@
 import { getOrCreate, memoizeRecent } from '../../util/collections.ts';
 import { formatDuration, joinLabels, joinNames, plural } from '../../util/format.ts';
 import { formatDay } from '../../util/time.ts';
+import { describeFault } from '../commands/fault-advice.ts';
 import { type Caveat, gateResults, type Refusal } from '../core/gate-result.ts';
 import { rotateCaAdvice, type Step } from '../core/step.ts';
 import { timings } from '../core/timings.ts';
@@ -71,7 +72,7 @@ const startEffects: Readonly<Record<StartFault['effect'], string>> = {
 /** The faults that `findStartFaults` and the supervisor's state show on the member's host. */
 function checkNextStart(member: MemberView, isWanted: (effect: StartFault['effect']) => boolean): readonly Objection[] {
   const faults = member.sample.host?.startFaults?.filter(({ effect }) => isWanted(effect)) ?? [];
-  return faults.map(({ effect, answer, isSilent, text, remedy }) => {
+  return faults.map(describeFault).map(({ effect, answer, isSilent, text, brief, remedy }) => {
     const objection = toObjection(
       effect === 'peers' ? allowIfPartitioned(member, answer) : answer,
       `start-${effect}`,
@@ -80,7 +81,10 @@ function checkNextStart(member: MemberView, isWanted: (effect: StartFault['effec
     );
     if (isSilent || answer === 'note') return objection;
     const outcome = answer === 'no' ? startEffects[effect] : 'etcd keeps running, but its next start is in doubt.';
-    return { ...objection, warning: { check: 'restart-risk', effect: outcome, losesData: effect === 'data' } };
+    return {
+      ...objection,
+      warning: { check: 'restart-risk', shortReason: brief, effect: outcome, losesData: effect === 'data' },
+    };
   });
 }
 

@@ -1,3 +1,4 @@
+import type { SettingFix } from '../commands/setting-fixes.ts';
 import { isTrueSetting } from '../sample/next-start.ts';
 import { compareVersions } from '../sample/versions.ts';
 import { findFlagReplacement, versionedFlags } from './etcd-flags.ts';
@@ -11,12 +12,11 @@ export type EffectiveSettings = {
 };
 
 /** Built only from the table below, so it cannot contain a credential. */
-export type RejectedValue = {
+export type RejectedValue = SettingFix & {
   /** The setting to change. */
   readonly name: string;
   /** Follows the setting's name: "set to proxy". */
   readonly problem: string;
-  readonly remedy: string;
 };
 
 type ValueRule = RejectedValue & {
@@ -33,13 +33,12 @@ export const findRejectedValues = (settings: EffectiveSettings, version: string)
       ({ since, until }) => compareVersions(version, since) >= 0 && !(until && compareVersions(version, until) >= 0),
     )
     .filter(({ name, matches }) => matches(settings.values[name], settings))
-    .map(({ name, problem, remedy }) => ({ name, problem, remedy }));
+    .map(({ name, problem, fix, value }) => ({ name, problem, fix, value }));
 
 const from35 = { since: '3.5.0' };
 const from36 = { since: '3.6.0' };
 const only36 = { since: '3.6.0', until: '3.7.0' };
 const before37 = { since: '3.4.0', until: '3.7.0' };
-const remove = 'remove that setting';
 
 /**
  * The differences in validation between releases. Most need a variable or config key that the running release still
@@ -52,28 +51,29 @@ const valueRules: readonly ValueRule[] = [
     ...from36,
     name: 'discovery-fallback',
     problem: 'set to proxy',
-    remedy: remove,
+    fix: 'remove',
     matches: (value, { isConfigFile }) => value === 'proxy' && !isConfigFile,
   },
   {
     ...from36,
     name: 'auto-compaction-mode',
     problem: 'set to an empty value',
-    remedy: remove,
+    fix: 'remove',
     matches: (value) => value === '',
   },
   {
     ...from36,
     name: 'log-format',
     problem: 'set to an unknown format',
-    remedy: 'set it to json or console',
+    fix: 'set',
+    value: 'json or console',
     matches: (value) => Boolean(value) && value !== 'json' && value !== 'console',
   },
   {
     ...from36,
     name: 'compact-hash-check-time',
     problem: 'set to zero or less',
-    remedy: remove,
+    fix: 'remove',
     matches: isNotPositive,
   },
   {
@@ -81,14 +81,14 @@ const valueRules: readonly ValueRule[] = [
     until: '3.7.0',
     name: 'experimental-compact-hash-check-time',
     problem: 'set to zero or less',
-    remedy: remove,
+    fix: 'remove',
     matches: isNotPositive,
   },
   {
     ...from36,
     name: 'distributed-tracing-sampling-rate',
     problem: 'outside the range of 0 to 1000000',
-    remedy: 'correct it',
+    fix: 'correct',
     matches: (value, { values }) =>
       isTrueSetting(values['enable-distributed-tracing']) && (Number(value) < 0 || Number(value) > 1_000_000),
   },
@@ -100,7 +100,7 @@ const valueRules: readonly ValueRule[] = [
       ...from36,
       name,
       problem: `set without ${other}`,
-      remedy: remove,
+      fix: 'remove',
       matches: (value, { values, isConfigFile }) => Boolean(value) && !values[other] && !isConfigFile,
     }),
   ),
@@ -108,7 +108,7 @@ const valueRules: readonly ValueRule[] = [
     ...from36,
     name: 'discovery-endpoints',
     problem: 'set together with another way to bootstrap',
-    remedy: remove,
+    fix: 'remove',
     matches: (value, { values, isConfigFile }) =>
       Boolean(value && (values['initial-cluster'] || values['discovery-srv'])) && !isConfigFile,
   },
@@ -116,7 +116,7 @@ const valueRules: readonly ValueRule[] = [
     ...only36,
     name: 'discovery-proxy',
     problem: 'set together with v3 discovery',
-    remedy: remove,
+    fix: 'remove',
     matches: (value, { values, isConfigFile }) =>
       Boolean(value) && !isConfigFile && v3Discovery.some((name) => values[`discovery-${name}`]),
   },
@@ -125,7 +125,8 @@ const valueRules: readonly ValueRule[] = [
     until: '3.6.0',
     name: 'enable-v2',
     problem: 'set together with a v2-deprecation other than not-yet',
-    remedy: 'remove that setting or v2-deprecation',
+    fix: 'remove-either',
+    value: 'v2-deprecation',
     matches: (value, { values }) => isTrueSetting(value) && (values['v2-deprecation'] || 'not-yet') !== 'not-yet',
   },
   ...['tls-min-version', 'tls-max-version'].map(
@@ -133,7 +134,8 @@ const valueRules: readonly ValueRule[] = [
       since: '3.5.8',
       name,
       problem: 'set to an unknown version',
-      remedy: 'set it to TLS1.2 or TLS1.3',
+      fix: 'set',
+      value: 'TLS1.2 or TLS1.3',
       matches: (value) => Boolean(value) && value !== 'TLS1.2' && value !== 'TLS1.3',
     }),
   ),
@@ -141,7 +143,8 @@ const valueRules: readonly ValueRule[] = [
     ...before37,
     name: 'log-level',
     problem: 'set to warning',
-    remedy: 'set it to warn',
+    fix: 'set',
+    value: 'warn',
     matches: (value) => value === 'warning',
   },
   ...['advertise-client-urls', 'initial-advertise-peer-urls'].map(
@@ -149,7 +152,7 @@ const valueRules: readonly ValueRule[] = [
       ...before37,
       name,
       problem: 'set to the path of a Unix socket',
-      remedy: 'give each URL a host and a port',
+      fix: 'add-host',
       matches: (value = '') => /(^|,)unixs?:\/(\/\/|[^/])/.test(value),
     }),
   ),
@@ -168,7 +171,7 @@ const featureRules: readonly ValueRule[] = [
     until: '3.8.0',
     name: 'feature-gates',
     problem: 'naming an unknown gate',
-    remedy: 'remove that gate',
+    fix: 'remove-gate',
     matches: (value) =>
       [...parseGates(value).keys()].some(
         (gate) => !knownGates.test(gate) && !versionedFlags.includes(`feature-gates=${gate}`),
@@ -178,7 +181,7 @@ const featureRules: readonly ValueRule[] = [
     ...from36,
     name: 'feature-gates',
     problem: 'enabling LeaseCheckpointPersist without LeaseCheckpoint',
-    remedy: 'add LeaseCheckpoint=true to it, in place of experimental-enable-lease-checkpoint',
+    fix: 'add-lease-gate',
     matches: (value) => {
       const gates = parseGates(value);
       return gates.get('LeaseCheckpointPersist') === true && !(gates.get('LeaseCheckpoint') ?? gates.get('AllAlpha'));
@@ -192,7 +195,7 @@ function listRenameRules(): readonly ValueRule[] {
   return names.flatMap((name): ValueRule[] => {
     const [successor, gate] = findFlagReplacement(name, ['3.6.0'])?.split('=') ?? [];
     if (successor === undefined || name === 'experimental-backend-bbolt-freelist-type') return [];
-    const rule = { ...only36, name, remedy: remove };
+    const rule = { ...only36, name, fix: 'remove' } as const;
     if (gate === undefined) {
       const matches: ValueRule['matches'] = (value, { values }) => value !== undefined && successor in values;
       return [{ ...rule, problem: `set together with ${successor}`, matches }];
@@ -218,7 +221,7 @@ const durationRules = [
     ...from36,
     name,
     problem: 'set to something other than a number',
-    remedy: 'give the duration in nanoseconds',
+    fix: 'use-nanoseconds',
     matches: (value, { isConfigFile }) => isConfigFile && value !== undefined && !/^-?\d+$/.test(value),
   }),
 );

@@ -57,11 +57,8 @@ export function findUnknownFlags(
   const removed = pickVersionedFlags(flags).filter((flag) => !isFlagAccepted(flag, version));
   return [...Object.keys(flags).filter((name) => !knownFlags.includes(name)), ...removed].map((name) => {
     const closest = removed.includes(name) ? undefined : findClosestMatch(name, knownFlags);
-    return {
-      name,
-      problem: `unknown to etcd ${version}`,
-      remedy: closest ? `change it to --${closest}` : 'remove that setting',
-    };
+    const problem = `unknown to etcd ${version}`;
+    return closest ? { name, problem, fix: 'rename', value: closest } : { name, problem, fix: 'remove' };
   });
 }
 
@@ -76,7 +73,8 @@ const textFormats: Readonly<Partial<Record<FlagType, readonly [RegExp, string]>>
 const reject = (name: string, expected: string): RejectedValue => ({
   name,
   problem: `not ${expected}`,
-  remedy: `set it to ${expected}`,
+  fix: 'set',
+  value: expected,
 });
 
 /** Checks the values of flags and variables. */
@@ -101,7 +99,7 @@ export const findWrongTypes = (values: Readonly<Record<string, unknown>>, versio
     const isIgnored = value === null || /auto-tls$|cert-auth$|^version$/.test(name);
     if (type === undefined || isIgnored || typeof value === type) return [];
     const rejected = reject(name, expected);
-    return name.endsWith('retention') ? { ...rejected, remedy: 'give it a unit, as in 1h' } : rejected;
+    return name.endsWith('retention') ? { ...rejected, fix: 'add-unit' } : rejected;
   });
 
 /** Checks what the values mean, however they are given. */

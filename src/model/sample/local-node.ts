@@ -1,4 +1,5 @@
 import type { GateResult } from '../core/gate-result.ts';
+import type { FaultFact } from './fault-facts.ts';
 
 /**
  * What goes wrong at a start: etcd exits, starts without its data, cannot connect to its peers, does not serve the
@@ -14,9 +15,9 @@ export type StartFault = {
   readonly answer: Exclude<GateResult['answer'], 'yes' | 'wait'>;
   /** It only closes the gate, because it can be deliberate or has an alert of its own. */
   readonly isSilent?: boolean | undefined;
-  /** A clause that names the file or the setting. */
-  readonly text: string;
-  readonly remedy: string;
+  readonly fact: FaultFact;
+  /** Set if the fault comes from these keys of a distribution's config, which etcd gets only at its next start. */
+  readonly pending?: { readonly files: readonly string[]; readonly keys: readonly string[] } | undefined;
 };
 
 /** What the inspection of the next start has covered. Paths are those of the host. */
@@ -59,17 +60,3 @@ const stateTexts: Readonly<Record<SupervisorSample['state'], string>> = {
 
 export const describeSupervisor = ({ unit, state, isEtcd }: SupervisorSample): string =>
   `${isEtcd ? `${unit}.service` : unit.replace(/^kubelet$/, 'the kubelet')} ${stateTexts[state]}`;
-
-/** The faults with one of these effects, without those that are only for the gate. */
-export const listFaults = (
-  node: { readonly faults?: readonly StartFault[] | undefined } | undefined,
-  ...effects: StartFault['effect'][]
-): readonly StartFault[] =>
-  node?.faults?.filter(({ effect, answer, isSilent }) => answer !== 'note' && !isSilent && effects.includes(effect)) ??
-  [];
-
-/** Drops the directories of files, so that the text fits a headline. */
-export const abbreviatePaths = (text: string): string => text.replace(/(?<=^|\s)\/\S*\/(?=[\w-]+\.\w)/g, '');
-
-/** Drops the advice on etcdoc's options from an error about the node's own files or client. */
-export const omitOptionAdvice = (text: string): string => text.replace(/: (?:pass|use|is) .*/, '');

@@ -55,15 +55,21 @@ export type LoggedRun = {
   readonly kind?: string | undefined;
 };
 
+/** `findLoggedAdvice` returns the wording. */
+export type LoggedAdvice = {
+  readonly adviceId?: string | undefined;
+  /** The wording of the release that made a recording. It is used only without a known id. */
+  readonly advice?: string | undefined;
+};
+
 /** A warning or error that a running etcd has repeated in the last minute. */
-export type LoggedWarning = {
+export type LoggedWarning = LoggedAdvice & {
   readonly memberId?: string | undefined;
   /** A lower bound, because only parts of a fast-growing log are read. */
   readonly count: number;
   readonly text: string;
   /** Set if the warning is known to keep a member from joining. */
   readonly title?: string | undefined;
-  readonly advice?: string | undefined;
   /** Undefined if the checks measure the same problem, if the line is only context, and in recordings up to 0.15. */
   readonly finding?: WarningFinding | undefined;
 };
@@ -84,20 +90,20 @@ export type WarningFinding = {
   readonly periods: number;
 };
 
-export type UnfinishedStart = {
+export type UnfinishedStart = LoggedAdvice & {
   readonly memberId?: string | undefined;
   /** When the process started. */
   readonly at: number;
   readonly lastLine: string;
   /** Set if the last line is a known warning. */
   readonly title?: string | undefined;
-  readonly advice?: string | undefined;
 };
 
 /** A critical problem that etcd's supervisor or the API server keeps logging. */
-export type ClientComplaint = {
+export type ClientComplaint = LoggedAdvice & {
   readonly text: string;
-  readonly advice: string;
+  /** The problem in a few words. */
+  readonly brief: string;
   readonly lastAt: number;
   /** The program exits for a reason that is not known to be etcd's. */
   readonly isOwnError: boolean;

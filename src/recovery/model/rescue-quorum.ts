@@ -1,4 +1,5 @@
 import { describeEmptyStart } from '../../model/checks/host/local-node.ts';
+import { listFaults } from '../../model/commands/fault-advice.ts';
 import { isPresent } from '../../model/core/step.ts';
 import {
   getQuorumSize,
@@ -8,7 +9,6 @@ import {
   isWitnessed,
   seesLeader,
 } from '../../model/sample/access.ts';
-import { listFaults } from '../../model/sample/local-node.ts';
 import type { MemberSample } from '../../model/sample/sample.ts';
 import { hasIssue } from '../../model/view/members/member-state.ts';
 import { explainNoMember } from '../../model/view/members/members.ts';

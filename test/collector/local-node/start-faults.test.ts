@@ -8,6 +8,7 @@ import { findLaunchChanges } from '../../../src/collector/local-node/changed-fil
 import type { StartContext } from '../../../src/collector/local-node/start-context.ts';
 import { findStartFaults } from '../../../src/collector/local-node/start-faults.ts';
 import type { DistributionId } from '../../../src/model/commands/distributions.ts';
+import { describeFault } from '../../../src/model/commands/fault-advice.ts';
 import { makeTempDirectory } from '../../diagnostics/log-files.ts';
 
 const authority = await createAuthority();
@@ -76,7 +77,7 @@ function inspect(host: HostFiles, context?: Partial<StartContext>, distribution:
     changes,
     ...place,
   });
-  return { changes, faults: faults.map(({ effect, text }) => `${effect}: ${text}`) };
+  return { changes, faults: faults.map(describeFault).map(({ effect, text }) => `${effect}: ${text}`) };
 }
 
 const findFaults = (change: Change): string[] => inspect(makeHost(change), change.context).faults;

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { assessSupervisor } from '../../../src/collector/local-node/supervisor.ts';
+import { describeFault } from '../../../src/model/commands/fault-advice.ts';
 
 const log = (text: string, ...secondsAgo: number[]) =>
   secondsAgo.map((seconds) => `${Date.now() / 1000 - seconds} cp-1 program[7]: ${text}`);
@@ -16,7 +17,7 @@ test.each<[string, string, Record<string, string>, () => string[], string | unde
   ['an error at a requested stop', 'rke2-server', { ActiveState: 'failed' }, () => log(fatal, 3), undefined],
   ['a normal start', 'rke2-server', { ActiveState: 'activating', NRestarts: '0' }, () => log(fatal, 3), undefined],
 ])('the restart risk of %s', (_, unit, shown, createLines, expected) => {
-  expect(assessSupervisor({ unit }, shown, createLines()).faults[0]?.text).toBe(expected);
+  expect(assessSupervisor({ unit }, shown, createLines()).faults.map(describeFault)[0]?.text).toBe(expected);
 });
 
 test.each<[string, Record<string, string>, string | undefined]>([
@@ -33,7 +34,7 @@ test.each<[string, Record<string, string>, string | undefined]>([
   ['', { LoadState: 'not-found' }, 'no: systemd cannot load k3s.service (not-found)'],
 ])('a unit file that is "%s", with %j', (UnitFileState, more, expected) => {
   const { faults } = assessSupervisor({ unit: 'k3s' }, { ...active, LoadState: 'loaded', UnitFileState, ...more }, []);
-  expect(faults.map(({ answer, text }) => `${answer}: ${text}`)).toEqual(
+  expect(faults.map(describeFault).map(({ answer, text }) => `${answer}: ${text}`)).toEqual(
     expected ? [expect.stringContaining(expected)] : [],
   );
 });

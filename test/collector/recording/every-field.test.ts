@@ -18,8 +18,8 @@ const startFault = {
   effect: 'tls',
   answer: 'unknown',
   isSilent: true,
-  text: 'a.key is empty',
-  remedy: 'Restore it',
+  fact: { kind: 'pem-empty', file: '/pki/a.key', role: '--key-file', config: '/etc/etcd.yaml' },
+  pending: { files: ['/etc/rancher/k3s/config.yaml'], keys: ['etcd-arg key-file'] },
 } as const;
 const clientProbe = {
   endpoint: 'https://a:2379',
@@ -27,6 +27,7 @@ const clientProbe = {
     kind: 'refused',
     code: 'port-closed',
     text: 'refused',
+    problem: { text: 'refused', brief: 'refused' },
     attempts: [{ url: 'https://a:2379', code: 'port-closed' }],
   },
 } as const;
@@ -57,6 +58,7 @@ const error = {
   kind: 'timeout',
   code: 'connect-timeout',
   text: 'no response within 900 ms',
+  problem: { text: 'no response', brief: 'no response' },
   attempts: [{ url: 'http://10.0.0.11:2381/metrics', code: 'no-route' }],
 } as const;
 
@@ -272,7 +274,14 @@ const sample: EveryField<ClusterSample> = {
     isPending: true,
     isOnlyMember: true,
     emptyStart: { at: 1000, dataDir: '/var/lib/etcd' },
-    complaint: { text: 'RKE2 exited', advice: 'Fix it.', lastAt: 1000, isOwnError: true },
+    complaint: {
+      text: 'RKE2 exited',
+      brief: 'RKE2 exited',
+      adviceId: 'from-a-newer-release',
+      advice: 'Fix it.',
+      lastAt: 1000,
+      isOwnError: true,
+    },
     processes: [
       {
         pid: 7,
@@ -336,6 +345,7 @@ const sample: EveryField<ClusterSample> = {
         count: 3,
         text: 'rejected connection',
         title: 'TLS',
+        adviceId: 'certificate-expired',
         advice: 'Renew it',
         finding: {
           kind: 'tls-refused',
@@ -349,7 +359,16 @@ const sample: EveryField<ClusterSample> = {
         },
       },
     ],
-    starts: [{ memberId: 'a', at: 1, lastLine: 'db file is flocked', title: 'locked', advice: 'Wait' }],
+    starts: [
+      {
+        memberId: 'a',
+        at: 1,
+        lastLine: 'db file is flocked',
+        title: 'locked',
+        adviceId: 'database-locked',
+        advice: 'Wait',
+      },
+    ],
     exits: [
       {
         memberId: 'a',

@@ -122,7 +122,11 @@ test('removing an input never leaves a condition proven that rests on it', () =>
 });
 
 const slowDisk = (seconds: number) => ({ page: makeSlowPage(seconds, 0.256, 0.512) });
-const startFault = { effect: 'tls', answer: 'no', text: 'a.key is empty', remedy: 'Restore it' };
+const startFault = {
+  effect: 'tls',
+  answer: 'no',
+  fact: { kind: 'pem-empty', file: '/pki/a.key', role: '--key-file', config: '/etcd.yaml' },
+};
 const lastApiServer = withApiServers({ a: 300, b: 300, c: 0 });
 
 test.each<[IgnorableReason, Edit[], Cluster]>([

@@ -8,6 +8,8 @@ import type { MemberSample } from '../../../src/model/sample/sample.ts';
 import { makeView } from '../causes/views.ts';
 import { buildSamples, type Cluster } from './member-states.ts';
 
+const toFact = (text: string, remedy: string) => ({ kind: 'recorded', text, brief: text, remedy }) as const;
+
 type Changes = Readonly<Record<string, Partial<MemberSample>>>;
 
 const getTimeInDays = (days: number) => startTimeMs + days * 86_400_000;
@@ -122,17 +124,17 @@ test.each<[string, string, Partial<HostSample>]>([
   [
     'no',
     'a.key is empty',
-    { startFaults: [{ effect: 'tls', answer: 'no', text: 'a.key is empty', remedy: 'Restore it' }] },
+    { startFaults: [{ effect: 'tls', answer: 'no', fact: toFact('a.key is empty', 'Restore it') }] },
   ],
   [
     'unknown',
     'a.key is gone',
-    { startFaults: [{ effect: 'tls', answer: 'unknown', text: 'a.key is gone', remedy: 'Restore it' }] },
+    { startFaults: [{ effect: 'tls', answer: 'unknown', fact: toFact('a.key is gone', 'Restore it') }] },
   ],
   [
     'yes',
     'not read in time',
-    { startFaults: [{ effect: 'exit', answer: 'note', text: 'not read in time', remedy: '' }] },
+    { startFaults: [{ effect: 'exit', answer: 'note', fact: toFact('not read in time', '') }] },
   ],
   ['unknown', 'have not been read yet', { isStartPending: true }],
   [

@@ -20,15 +20,14 @@ export const clientExitPattern: LogPattern = {
   title: 'client exited',
   regex: /^/,
   severity: 'critical',
-  advice: "The error is this program's, not etcd's. Fix it, and run etcdoc check to see whether etcd is healthy.",
+  advice: 'client-exit',
 };
 
 export const managerFailedKind: LogKind = {
   id: 'manager-failed',
   title: 'service failed',
   severity: 'critical',
-  advice:
-    'The program that manages etcd exited, and the log has no fatal line from it. Look at its last lines before that, and at the kernel log for an OOM kill.',
+  advice: 'manager-failed',
 };
 
 /** What K3s, RKE2, the API server, Patroni and other clients log about etcd. The first match wins. */
@@ -38,8 +37,7 @@ const clientPatterns: readonly LogPattern[] = [
     title: 'backup failed',
     regex: /(?:fail|error|unable).{0,40}etcd snapshot/i,
     severity: 'warning',
-    advice:
-      'K3s or RKE2 could not save, upload or list a snapshot. To find the newest one, run etcdoc diagnose backup.',
+    advice: 'backup-failed',
   },
   ...logPatterns.filter(({ id }) => sharedIds.includes(id)),
   {
@@ -54,8 +52,7 @@ const clientPatterns: readonly LogPattern[] = [
       const listed = found?.split(' ').find((member) => member.startsWith(`${expected?.split('=')[0]}=`)) ?? found;
       return listed && `the member list has ${listed}, but this server is now ${expected}`;
     },
-    advice:
-      "The node's IP address or name has changed. Give it the old one back. Otherwise, join it as a new server if the others have quorum (etcdoc rescue member NAME). If it is the only server, copy its data directory and start it once with --cluster-reset.",
+    advice: 'not-a-member',
   },
   {
     id: 'join-failed',
@@ -67,12 +64,10 @@ const clientPatterns: readonly LogPattern[] = [
     variants: [
       {
         regex: /duplicate node name|already exists/,
-        advice:
-          'The member list already has this name or address. Give the server a unique one, or remove the old member if this host replaces it (etcdoc rescue member NAME).',
+        advice: 'duplicate-name',
       },
     ],
-    advice:
-      'etcd rejects a new member while another one is unreachable or still joining. Run etcdoc check on an existing server, and check that ports 2379 and 2380 are open between the servers.',
+    advice: 'join-failed',
   },
   {
     id: 'learner-stalled',
@@ -81,7 +76,7 @@ const clientPatterns: readonly LogPattern[] = [
     severity: 'warning',
     isTransient: true,
     minCount: 3,
-    advice: 'Check that etcd runs on the joining server, and that ports 2379 and 2380 are open between the servers.',
+    advice: 'learner-stalled',
   },
   {
     id: 'client-v2-api',
@@ -90,7 +85,7 @@ const clientPatterns: readonly LogPattern[] = [
     severity: 'warning',
     explains: clientFailures,
     describe: () => 'the client uses the v2 API (/v2), which this etcd does not serve',
-    advice: "Switch the client to the v3 API. In Patroni's config, use etcd3: instead of etcd:.",
+    advice: 'client-v2-api',
   },
   {
     id: 'client-no-gateway',
@@ -98,7 +93,7 @@ const clientPatterns: readonly LogPattern[] = [
     regex: /\/v3(?:alpha|beta)?\b.{0,200}\b404\b/,
     severity: 'warning',
     explains: clientFailures,
-    advice: 'Set enable-grpc-gateway: true for etcd, and check that the client uses the path /v3.',
+    advice: 'client-no-gateway',
   },
   {
     id: 'client-tls',
@@ -106,16 +101,14 @@ const clientPatterns: readonly LogPattern[] = [
     regex: /x509: |\btls: |SSLError|HTTP response to HTTPS client/,
     severity: 'warning',
     explains: ['join-failed', ...clientFailures],
-    advice:
-      'Check the CA, certificate and URL scheme that the client uses. For details, run etcdoc check with the same endpoint and files.',
+    advice: 'client-tls',
   },
   {
     id: 'lease-lost',
     title: 'leader lease lost',
     regex: /leader ?election lost|demot\w+ self because .{0,40}DCS/,
     severity: 'critical',
-    advice:
-      'The program could not renew its lease in time, usually because etcd was slow or had no quorum. Run etcdoc check.',
+    advice: 'lease-lost',
   },
   {
     id: 'client-leader-changed',
@@ -124,7 +117,7 @@ const clientPatterns: readonly LogPattern[] = [
     severity: 'warning',
     isTransient: true,
     minCount: 3,
-    advice: 'Retry the request. One election is normal when the leader stops. If it repeats, run etcdoc check.',
+    advice: 'client-leader-changed',
   },
   {
     id: 'perf-failed',
@@ -132,8 +125,7 @@ const clientPatterns: readonly LogPattern[] = [
     regex: perfFailure,
     severity: 'warning',
     duration: { fields: [], text: /too long: (\S+)/ },
-    advice:
-      'The cluster was too slow for the test load, usually because of a disk. Run etcdoc diagnose fsync on each host.',
+    advice: 'perf-failed',
   },
   {
     id: 'client-unreachable',
@@ -143,7 +135,7 @@ const clientPatterns: readonly LogPattern[] = [
     severity: 'warning',
     isTransient: true,
     explains: ['join-failed', 'client-timeout', ...clientExits],
-    advice: 'Check that etcd is running and listens on that address, and that no firewall blocks it.',
+    advice: 'client-unreachable',
   },
   {
     id: 'client-timeout',
@@ -154,7 +146,7 @@ const clientPatterns: readonly LogPattern[] = [
     minCount: 3,
     explains: clientExits,
     describe: (text) => (etcdErrors.noLeader.test(text) ? 'a member had no leader' : undefined),
-    advice: 'etcd was slow, had no leader or was not running. To find out which, run etcdoc check on its host.',
+    advice: 'client-timeout',
   },
 ];
 
@@ -166,7 +158,7 @@ const otherClientErrorPattern: LogPattern = {
   minCount: 3,
   isFallback: true,
   isTransient: true,
-  advice: '',
+  advice: 'none',
 };
 
 /** The client hung up, or the kubelet could not report on etcd's pod to the API server. */

@@ -15,11 +15,10 @@ const expiredPattern: LogPattern = {
   variants: [
     {
       regex: / is before \d/,
-      advice: 'The certificate is not valid yet. Check the clocks of this host and of the issuer.',
+      advice: 'certificate-not-yet-valid',
     },
   ],
-  advice:
-    'Renew that certificate, or its CA if that has expired, and restart the program that uses it. If the dates look wrong, check the clock.',
+  advice: 'certificate-expired',
 };
 
 const unresolvedNamePattern: LogPattern = {
@@ -30,8 +29,7 @@ const unresolvedNamePattern: LogPattern = {
   isTransient: true,
   explains: ['join-failed', ...peerLoss],
   describe: (text) => /(?:lookup|resolv\w+ host) ([\w.-]{1,253})/.exec(text)?.[1]?.concat(' does not resolve'),
-  advice:
-    "Fix the DNS record or the name in the URL. In Kubernetes, a member's name resolves only while its pod exists, and its headless Service needs publishNotReadyAddresses.",
+  advice: 'name-not-resolved',
 };
 
 /** TLS, DNS and peer connections. The first match wins. */
@@ -53,8 +51,7 @@ export const connectionPatterns: readonly LogPattern[] = [
       `(?:rejected connection|${peerMessage}).*(?:certificate is valid for |any IP SANs|match any of DNSNames)`,
     ),
     severity: 'warning',
-    advice:
-      "A peer's certificate does not include the address that it is reached at or connects from, so these members cannot communicate. Reissue it with that address.",
+    advice: 'peer-address',
   },
   {
     id: 'key-usage',
@@ -62,8 +59,7 @@ export const connectionPatterns: readonly LogPattern[] = [
     title: 'certificate lacks key usage',
     regex: /incompatible key usage/,
     severity: 'warning',
-    advice:
-      'A certificate lacks the required key usage. A peer certificate needs both serverAuth and clientAuth, or the members cannot communicate. A client certificate needs clientAuth, and so does the server certificate for its gRPC gateway.',
+    advice: 'key-usage',
   },
   {
     id: 'peer-tls',
@@ -76,22 +72,19 @@ export const connectionPatterns: readonly LogPattern[] = [
     variants: [
       {
         regex: /remote error: /,
-        advice:
-          "A peer rejects this member's certificate. Run etcdoc diagnose logs on that peer, whose log has the reason.",
+        advice: 'rejected-by-peer',
       },
       {
         regex: /signed by unknown authority/,
-        advice:
-          "A peer's certificate is not signed by a CA in --peer-trusted-ca-file. Reissue it, or add its CA to that file. etcd trusts a replaced CA file only after a restart.",
+        advice: 'peer-tls-unknown-ca',
       },
       {
         regex: /certificate authentication failed/,
-        advice:
-          "A peer's certificate does not match --peer-cert-allowed-cn or --peer-cert-allowed-hostname. Correct one of them.",
+        advice: 'peer-name-rejected',
       },
-      { regex: / revoked/, advice: "A peer's certificate is listed in --peer-crl-file. Issue a new one." },
+      { regex: / revoked/, advice: 'peer-certificate-revoked' },
     ],
-    advice: 'This member rejects the certificate of a peer. Check its addresses, key usage, expiry and CA.',
+    advice: 'peer-tls',
   },
   {
     id: 'peer-scheme',
@@ -99,8 +92,7 @@ export const connectionPatterns: readonly LogPattern[] = [
     regex: new RegExp(`(?:${peerMessage}).*(?:does not look like a TLS handshake|HTTP response to HTTPS client)`),
     severity: 'warning',
     explains: peerLoss,
-    advice:
-      'If this repeats every second, give --listen-peer-urls the scheme that the member list has. To switch to TLS, run etcdctl member update for one member at a time before you restart it.',
+    advice: 'peer-scheme',
   },
   {
     id: 'tls-refused',
@@ -113,12 +105,10 @@ export const connectionPatterns: readonly LogPattern[] = [
     variants: [
       {
         regex: /signed by unknown authority/,
-        advice:
-          'A certificate was signed by a CA that etcd does not trust. etcd reads its CA file only at startup: if the CA was replaced since then, restart the members one at a time. Otherwise, the client has the wrong certificate.',
+        advice: 'tls-refused-unknown-ca',
       },
     ],
-    advice:
-      "A connection had no acceptable certificate, did not use TLS, or rejected etcd's certificate. This is usually a client with the wrong certificates, or a port scan. Before 3.5, the log does not distinguish clients from peers.",
+    advice: 'tls-refused',
   },
   unresolvedNamePattern,
   {
@@ -128,8 +118,7 @@ export const connectionPatterns: readonly LogPattern[] = [
     title: 'message dropped',
     regex: /dropped (?:internal )?raft message|sending buffer is full/i,
     severity: 'warning',
-    advice:
-      'Messages to a peer were dropped because they could not be sent fast enough. The peer is hung, or the network is overloaded.',
+    advice: 'network-full',
   },
   {
     id: 'peer-lost',
@@ -140,8 +129,7 @@ export const connectionPatterns: readonly LogPattern[] = [
     regex:
       /became inactive|failed to reach the peer ?URL|prober detected unhealthy|health check for peer .* could not connect/i,
     severity: 'warning',
-    advice:
-      'A peer did not respond. Check that it is running and that its peer port is reachable: etcdoc diagnose network.',
+    advice: 'peer-lost',
   },
 ];
 

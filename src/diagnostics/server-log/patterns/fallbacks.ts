@@ -1,5 +1,5 @@
 import { reportsFailure } from '../../../inspect/model/about-etcd.ts';
-import { formatExitAdvice } from '../../../model/commands/exit-advice.ts';
+import type { LogAdviceId } from '../../../model/commands/log-advice.ts';
 import {
   etcdErrors,
   findRequestError,
@@ -12,57 +12,57 @@ import type { LogLine } from '../parse/log-entry.ts';
 import { clientFailures, type LogKind, type LogPattern } from './log-pattern.ts';
 
 /** Classes of fatal errors that have no pattern. The first match wins, and its first capture group is the subject. */
-export const fatalErrors: readonly { readonly id: string; readonly regex: RegExp; readonly advice: string }[] = [
+export const fatalErrors: readonly { readonly id: string; readonly regex: RegExp; readonly advice: LogAdviceId }[] = [
   {
     id: 'file-denied',
     regex: /(?:(\/[^\s:"]{1,300}): )?permission denied/,
-    advice: formatExitAdvice('file-denied'),
+    advice: 'exit:file-denied',
   },
   {
     id: 'read-only',
     regex: /(?:(\/[^\s:"]{1,300}): )?read-only file system/,
-    advice: formatExitAdvice('read-only'),
+    advice: 'exit:read-only',
   },
-  { id: 'io-error', regex: /input\/output error/, advice: formatExitAdvice('io-error') },
+  { id: 'io-error', regex: /input\/output error/, advice: 'exit:io-error' },
   {
     id: 'file-missing',
     regex: /(?:open|stat) (?!\S{0,300}member\/)([^\s:"]{1,300}): no such file or directory/,
-    advice: formatExitAdvice('file-missing'),
+    advice: 'exit:file-missing',
   },
   {
     id: 'address-missing',
     regex: /listen tcp\d? (\S{1,99}): bind: cannot assign requested address/,
-    advice: formatExitAdvice('address-missing'),
+    advice: 'exit:address-missing',
   },
   {
     id: 'v2-data',
     regex: /disallowed (?:v2 WAL|custom content in v2store)|illegal v2store content/,
-    advice: formatExitAdvice('v2-data'),
+    advice: 'exit:v2-data',
   },
   {
     id: 'downgrade',
     regex: /cannot be downgraded|invalid downgrade|version "[\d.]{1,12}" is not supported/,
-    advice: formatExitAdvice('downgrade'),
+    advice: 'exit:downgrade',
   },
   {
     id: 'join-rejected',
     regex: /error validating peerURLs|cannot fetch cluster info/,
-    advice: formatExitAdvice('join-rejected'),
+    advice: 'exit:join-rejected',
   },
   {
     id: 'bad-tls-file',
     regex: /\btls: (?:failed to (?:find|parse)|private key|found a cert)|KeyFile and CertFile|TLS key\/cert/,
-    advice: formatExitAdvice('bad-tls-file'),
+    advice: 'exit:bad-tls-file',
   },
   {
     id: 'bad-setting',
     regex: /\bflags?\b|environment variable|initial cluster configuration|\s--[a-z]/,
-    advice: formatExitAdvice('bad-setting'),
+    advice: 'exit:bad-setting',
   },
   {
     id: 'storage',
     regex: /\b(?:wal|walpb|snap:|snapshot|backend|database|b?bolt|mvcc|freelist|page)(?![\w/-])/i,
-    advice: formatExitAdvice('storage'),
+    advice: 'exit:storage',
   },
 ];
 
@@ -73,7 +73,7 @@ export const fatalPattern: LogPattern = {
   severity: 'critical',
   explains: clientFailures,
   variants: fatalErrors,
-  advice: formatExitAdvice('fatal'),
+  advice: 'exit:fatal',
 };
 
 export const otherErrorPattern: LogPattern = {
@@ -83,7 +83,7 @@ export const otherErrorPattern: LogPattern = {
   severity: 'warning',
   isFallback: true,
   isTransient: true,
-  advice: '',
+  advice: 'none',
 };
 
 export const otherWarningPattern: LogPattern = {
@@ -98,13 +98,13 @@ export const rejectionMessage = /^(?:\w+: )?(?:failed to apply request|invalid a
 
 const rejectionPatterns = mapValues(
   requestErrors,
-  ({ short, advice }, id): LogPattern => ({
+  ({ short }, id): LogPattern => ({
     ...otherWarningPattern,
     id: toRejectionKind(id),
     title: short,
     describe: () => `etcd rejects requests: ${short}`,
     isFallback: undefined,
-    advice: `${advice}.`,
+    advice: `request:${id}`,
   }),
 );
 
@@ -122,7 +122,7 @@ const shutdownPattern: LogPattern = {
   title: 'port closed at shutdown',
   regex: /^setting up serving from embedded etcd failed.*(?:server closed|use of closed network connection)/i,
   severity: 'info',
-  advice: 'etcd logs this error at every shutdown. It is harmless.',
+  advice: 'closing',
 };
 
 /** Warnings and errors that healthy members log, or that only repeat a line with a pattern. */

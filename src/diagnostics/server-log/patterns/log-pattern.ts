@@ -1,3 +1,4 @@
+import type { LogAdviceId } from '../../../model/commands/log-advice.ts';
 import type { Severity } from '../../../model/core/severity.ts';
 import type { MetricId } from '../../../model/metrics/registry.ts';
 import type { LogLine } from '../parse/log-entry.ts';
@@ -15,10 +16,10 @@ export type LogPattern = {
   readonly duration?:
     | { readonly fields: readonly string[]; readonly text?: RegExp; readonly minSeconds?: number }
     | undefined;
-  /** What the message means, and what to do about it. */
-  readonly advice: string;
+  /** A row of `model/commands/log-advice.ts`. */
+  readonly advice: LogAdviceId;
   /** The first one that matches the example line replaces `advice`. */
-  readonly variants?: readonly { readonly regex: RegExp; readonly advice: string }[] | undefined;
+  readonly variants?: readonly { readonly regex: RegExp; readonly advice: LogAdviceId }[] | undefined;
   /** Follows `advice`, unless the cluster has only one member or another row explains this one. */
   readonly peerAdvice?: string | undefined;
   /** The ids of the patterns that this one can cause. It ranks above them if they occur at the same time. */

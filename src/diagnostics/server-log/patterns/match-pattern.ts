@@ -1,4 +1,5 @@
 import { ownServerName } from '../../../collector/transport/server-name.ts';
+import type { LogAdviceId } from '../../../model/commands/log-advice.ts';
 import { lockKeyName } from '../../../model/maintenance/lock.ts';
 import { parseDuration } from '../../../util/duration.ts';
 import { getMessageWithError } from '../format-line.ts';
@@ -41,7 +42,7 @@ const cache = new Map<string, { readonly level: LogLine['level']; readonly patte
 const maxCacheSize = 200;
 
 /** The advice for the exact error that a client got comes before that for its pattern. */
-export function pickAdvice({ variants, advice }: LogKind, example: LogLine): string {
+export function pickAdvice({ variants, advice }: LogKind, example: LogLine): LogAdviceId {
   const text = getMessageWithError(example);
   const rejection =
     example.program !== undefined && text.includes('etcdserver: ') ? findRejectionPattern(text) : undefined;

@@ -1,4 +1,3 @@
-import { formatExitAdvice } from '../../../model/commands/exit-advice.ts';
 import { alarmMessages, joinRegexes } from '../../../model/core/etcd-errors.ts';
 import { connectionPatterns } from './connections.ts';
 import {
@@ -16,7 +15,7 @@ export const dataLostPattern: LogPattern = {
   title: 'data lost',
   regex: /tocommit\(\d+\) is out of range|has already been bootstrapped/,
   severity: 'critical',
-  advice: formatExitAdvice('data-lost'),
+  advice: 'exit:data-lost',
 };
 
 export const startPattern: LogPattern = {
@@ -24,8 +23,7 @@ export const startPattern: LogPattern = {
   title: 'etcd started',
   regex: /starting an etcd server|^etcdmain: etcd Version:|^etcd Version:/i,
   severity: 'info',
-  advice:
-    'Each line is one start of the process. For an unplanned start, the preceding lines show why etcd exited. If they show nothing, it was killed: by the OOM killer (dmesg | grep -i oom) or after a failed probe.',
+  advice: 'start',
 };
 
 export const lostLeaderPattern: LogPattern = {
@@ -35,8 +33,7 @@ export const lostLeaderPattern: LogPattern = {
   title: 'leader lost',
   regex: /lost leader \w+ at term/i,
   severity: 'warning',
-  advice:
-    'The leader stepped down, or sent no heartbeat within the election timeout. Writes through this member wait until it has a leader again. If the others kept their leader, check the network, and that --heartbeat-interval and --election-timeout match on all members.',
+  advice: 'lost-leader',
 };
 
 export const noLeaderPattern: LogPattern = {
@@ -48,8 +45,7 @@ export const noLeaderPattern: LogPattern = {
   minCount: 3,
   isTransient: true,
   explains: [...noService, ...slowRequests],
-  advice:
-    'The member asked for votes and got no majority, so it cannot serve requests. Check that the other members are running and that their peer ports are reachable: etcdoc diagnose network.',
+  advice: 'no-leader',
 };
 
 export const lostQuorumPattern: LogPattern = {
@@ -59,8 +55,7 @@ export const lostQuorumPattern: LogPattern = {
   title: 'leader without quorum',
   regex: /stepped down to follower since quorum is not active/i,
   severity: 'warning',
-  advice:
-    'The leader heard from too few voters within the election timeout. Writes stop until a new leader is elected.',
+  advice: 'lost-quorum',
 };
 
 export const forcedClusterPattern: LogPattern = {
@@ -68,7 +63,7 @@ export const forcedClusterPattern: LogPattern = {
   title: 'started with --force-new-cluster',
   regex: /forcing restart (?:of )?member/,
   severity: 'warning',
-  advice: 'This start removed all other members. Remove the flag after one start, or the next start will do so again.',
+  advice: 'forced-new-cluster',
 };
 
 /** The first match wins, so more specific patterns come first. */
@@ -79,7 +74,7 @@ export const logPatterns: readonly LogPattern[] = [
     title: 'disk full',
     regex: /no space left on device/i,
     severity: 'critical',
-    advice: formatExitAdvice('disk-full'),
+    advice: 'exit:disk-full',
   },
   dataLostPattern,
   {
@@ -88,7 +83,7 @@ export const logPatterns: readonly LogPattern[] = [
     title: 'too many open files',
     regex: /too many open files/i,
     severity: 'critical',
-    advice: formatExitAdvice('open-files'),
+    advice: 'exit:open-files',
   },
   {
     id: 'database-locked',
@@ -97,8 +92,7 @@ export const logPatterns: readonly LogPattern[] = [
     describe: () => 'the database is locked by another process, or slow to open',
     regex: /db file is flocked by another process|another etcd process is using .* holds the file lock/i,
     severity: 'warning',
-    advice:
-      'Stop any other process that has the database open (fuser -v DATA-DIR/member/snap/db). If there is none, wait until etcd has loaded it.',
+    advice: 'database-locked',
   },
   {
     id: 'damaged-file',
@@ -109,7 +103,7 @@ export const logPatterns: readonly LogPattern[] = [
       /freepages: |already freed|page expected to be|invalid freelist|fatal error: fault/,
     ),
     severity: 'critical',
-    advice: formatExitAdvice('damaged-file'),
+    advice: 'exit:damaged-file',
   },
   {
     id: 'database-too-old',
@@ -117,7 +111,7 @@ export const logPatterns: readonly LogPattern[] = [
     regex:
       /failed to find (?:database snapshot file|\[SNAPSHOT-INDEX\])|database file \(.{1,999}\) does not match with snapshot/,
     severity: 'critical',
-    advice: formatExitAdvice('database-too-old'),
+    advice: 'exit:database-too-old',
   },
   {
     id: 'corrupt',
@@ -132,7 +126,7 @@ export const logPatterns: readonly LogPattern[] = [
       /mismatched hashes|, expected hash \d|'s hash \d+ != |from member \w+, expected at most/,
     ),
     severity: 'critical',
-    advice: 'A member holds different data than the others. Compare all members with etcdoc diagnose hashkv.',
+    advice: 'corrupt',
   },
   {
     id: 'no-space',
@@ -144,8 +138,7 @@ export const logPatterns: readonly LogPattern[] = [
       /alarm raised.* NOSPACE|(?:^|(?:due to|etcd cluster:) .*)alarm: ?NOSPACE|exceeded backend quota/,
     ),
     severity: 'critical',
-    advice:
-      'The database has reached its quota. etcd rejects writes until you compact, defragment and disarm the alarm.',
+    advice: 'no-space',
   },
   {
     id: 'cluster-mismatch',
@@ -153,15 +146,14 @@ export const logPatterns: readonly LogPattern[] = [
     title: 'cluster id mismatch',
     regex: /cluster id mismatch/i,
     severity: 'critical',
-    advice:
-      'A member of another cluster, or one with data from a former cluster, connects to the peer port. Check its data directory and --initial-cluster.',
+    advice: 'cluster-mismatch',
   },
   {
     id: 'removed',
     title: 'member removed',
     regex: /the member has been permanently removed|removed itself from the cluster|tombstone file has been detected/i,
     severity: 'critical',
-    advice: formatExitAdvice('removed'),
+    advice: 'exit:removed',
   },
   {
     id: 'unknown-flag',
@@ -169,7 +161,7 @@ export const logPatterns: readonly LogPattern[] = [
     regex: /flag provided but not defined/,
     extractSubject: (text) => /not defined: -+([\w.-]{1,80})/.exec(text)?.[1]?.replace(/^/, '--'),
     severity: 'critical',
-    advice: formatExitAdvice('unknown-flag'),
+    advice: 'exit:unknown-flag',
   },
   {
     id: 'address-in-use',
@@ -177,7 +169,7 @@ export const logPatterns: readonly LogPattern[] = [
     regex: /listen tcp\d? \S{1,99}: bind: address already in use/,
     extractSubject: (text) => /listen tcp\d? (\S{1,99}): bind/.exec(text)?.[1],
     severity: 'critical',
-    advice: formatExitAdvice('address-in-use'),
+    advice: 'exit:address-in-use',
   },
   {
     id: 'defrag',
@@ -186,8 +178,7 @@ export const logPatterns: readonly LogPattern[] = [
     severity: 'info',
     duration: { fields: ['took'] },
     explains: ['late-heartbeat', ...slowRequests],
-    advice:
-      'A member serves no requests while it is defragmented. If nobody ran it by hand, look for a cron job or an operator, and schedule it for a quiet time.',
+    advice: 'defrag',
   },
   {
     id: 'snapshot-failed',
@@ -199,8 +190,7 @@ export const logPatterns: readonly LogPattern[] = [
     ),
     severity: 'warning',
     explains: [...peerLoss, ...slowRequests],
-    advice:
-      "A member needs the whole database and did not get it. If this repeats, check the receiver's free disk space, and look for a proxy or firewall that closes long connections to its peer port.",
+    advice: 'snapshot-failed',
   },
   {
     id: 'slow-fsync',
@@ -210,8 +200,7 @@ export const logPatterns: readonly LogPattern[] = [
     regex: /slow fdatasync|sync duration of/i,
     severity: 'warning',
     duration: { fields: ['took'], text: /sync duration of ([^\s,]+)/ },
-    advice:
-      'A WAL write took more than a second; etcd needs less than 10 ms (p99). To find other writers, run etcdoc diagnose disk.',
+    advice: 'slow-fsync',
   },
   {
     id: 'late-heartbeat',
@@ -222,8 +211,7 @@ export const logPatterns: readonly LogPattern[] = [
     regex: /failed to send out heartbeat on time/i,
     severity: 'warning',
     duration: { fields: ['exceeded-duration'], text: /timeout for ([^\s,)]+)/ },
-    advice:
-      'The leader was too busy to send heartbeats, usually because of a slow disk or too little CPU. Followers then start an election.',
+    advice: 'late-heartbeat',
   },
   {
     id: 'slow-read-index',
@@ -233,7 +221,7 @@ export const logPatterns: readonly LogPattern[] = [
     title: 'slow read index',
     regex: /ReadIndex response took too long|timed out waiting for read index|read indexes queueing up/i,
     severity: 'warning',
-    advice: 'Linearizable reads had to wait for raft, which a slow disk or too little CPU can delay.',
+    advice: 'slow-read-index',
     peerAdvice: 'So can a slow network or a missing leader.',
   },
   {
@@ -245,8 +233,7 @@ export const logPatterns: readonly LogPattern[] = [
     regex: /apply (?:request|entries) took too long|took too long .*to execute/i,
     severity: 'warning',
     duration: { fields: ['took'], text: /took too long [([]([^\s)\]]+)/ },
-    advice:
-      'A request took more than 100 ms inside etcd, because of a slow disk, a large response or too little CPU. To find the client, run etcdoc diagnose clients.',
+    advice: 'slow-apply',
   },
   {
     id: 'slow-request',
@@ -256,7 +243,7 @@ export const logPatterns: readonly LogPattern[] = [
     regex: /^request stats$/,
     severity: 'warning',
     duration: { fields: ['time spent'] },
-    advice: 'A client waited more than 300 ms for a response. To find it, run etcdoc diagnose clients.',
+    advice: 'slow-request',
   },
   {
     id: 'clock',
@@ -266,7 +253,7 @@ export const logPatterns: readonly LogPattern[] = [
     severity: 'warning',
     // 3.4 swaps the names of these two fields. etcd reports drift only from one second on.
     duration: { fields: ['clock-drift', 'rtt'], text: /too high \[([^\s\]]+)/, minSeconds: 1 },
-    advice: 'The clocks of two members differ by more than a second. Run chronyc tracking on both hosts.',
+    advice: 'clock',
   },
   lostLeaderPattern,
   noLeaderPattern,
@@ -280,8 +267,7 @@ export const logPatterns: readonly LogPattern[] = [
     title: 'failed to join at startup',
     regex: /failed to publish local member|publish error/i,
     severity: 'warning',
-    advice:
-      'The member could not publish itself to the cluster in time, and serves no clients until it does. Either there was no leader, or its messages do not reach the leader. See the rows about peers and certificates.',
+    advice: 'not-published',
   },
   forcedClusterPattern,
   {
@@ -289,15 +275,14 @@ export const logPatterns: readonly LogPattern[] = [
     title: 'snapshot transfer',
     regex: /sending merged snapshot|start to send database snapshot|received and saved database snapshot/i,
     severity: 'info',
-    advice: 'A member lagged so far that it needed the whole database. It was new, or down for a long time.',
+    advice: 'snapshot',
   },
   {
     id: 'election',
     title: 'leader elected',
     regex: /raft\.node: \w+ (?:elected leader|changed leader)/i,
     severity: 'info',
-    advice:
-      'One election per start is normal. Further elections without a restart are caused by the problems in the other rows.',
+    advice: 'election',
   },
   startPattern,
 ];

@@ -1,9 +1,9 @@
 import { formatDuration, formatDurationRange, plural } from '../../../util/format.ts';
 import { joinFirstFew } from '../../../util/strings.ts';
 import { describeProbe, getExitAdvice } from '../../commands/exit-advice.ts';
+import { listFaults } from '../../commands/fault-advice.ts';
 import type { Optional, Step } from '../../core/step.ts';
 import { findOngoingLoop, type LoggedLoop } from '../../history/episodes/crash-loop.ts';
-import { abbreviatePaths, listFaults } from '../../sample/local-node.ts';
 import { hasExitError, type LoggedExit } from '../../sample/log-sample.ts';
 import type { SampleError } from '../../sample/sample.ts';
 import type { MemberView } from '../../view/view.ts';
@@ -85,7 +85,7 @@ function explainError(exitContext: ExitContext): Explanation {
   return {
     reason: {
       state: exit.count > 1 || loop ? 'keeps exiting' : 'exited',
-      text: prefersFault ? abbreviatePaths(fault.text) : (reason?.(exit) ?? omitStructs(exit.text)),
+      text: prefersFault ? fault.brief : (reason?.(exit) ?? omitStructs(exit.text)),
     },
     steps: fault ? steps.with(0, fault.remedy) : steps,
     fault: fault?.text,

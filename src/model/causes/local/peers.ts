@@ -1,11 +1,12 @@
 import { formatTimes } from '../../../util/format.ts';
 import { findNodeMember } from '../../checks/host/local-node.ts';
 import { describeUnreadLog } from '../../checks/members/log-warning.ts';
+import { listFaults } from '../../commands/fault-advice.ts';
+import { findLoggedAdvice } from '../../commands/log-advice.ts';
 import { listPolledTargets, type PolledTarget } from '../../commands/polled-targets.ts';
 import type { CheckId } from '../../core/check-id.ts';
 import { timings } from '../../core/timings.ts';
 import { getQuorumSize, hasNeverJoined, seesLeader } from '../../sample/access.ts';
-import { abbreviatePaths, listFaults } from '../../sample/local-node.ts';
 import type { LoggedWarning } from '../../sample/log-sample.ts';
 import type { Finding } from '../../view/finding.ts';
 import { type CauseContext, connectionChecks } from '../cause-definition.ts';
@@ -20,10 +21,10 @@ export function listFileFaults(context: CauseContext): readonly LocalEvidence[] 
   if (member !== undefined && seesLeader(member.sample) === true) return [];
   return listFaults(moment.sample.localNode, 'exit', 'tls', 'data', 'peers')
     .slice(0, 2)
-    .map(({ effect, answer, text, remedy }) => {
+    .map(({ effect, answer, text, brief, remedy }) => {
       const found = effect === 'peers' && answer === 'no' ? findSymptoms(context) : undefined;
       const symptoms = found && [...found, ...getFindings(context, ['restart-risk'], member?.id ?? '')];
-      return { member, symptoms, reason: symptoms && { text: abbreviatePaths(text) }, facts: [text], steps: [remedy] };
+      return { member, symptoms, reason: symptoms && { text: brief }, facts: [text], steps: [remedy] };
     });
 }
 
@@ -35,7 +36,7 @@ export function listJoinWarnings(context: CauseContext): readonly LocalEvidence[
   const warning = listWarnings(context).find(({ title }) => title !== undefined);
   const symptoms = warning && !isOlderThanSymptoms(context) ? findSymptoms(context) : undefined;
   if (warning?.title === undefined || symptoms === undefined) return [];
-  const { memberId, title, finding, advice } = warning;
+  const { memberId, title, finding } = warning;
   return [
     {
       member: context.view.members.find(({ id }) => id === memberId),
@@ -43,7 +44,7 @@ export function listJoinWarnings(context: CauseContext): readonly LocalEvidence[
       logKind: finding?.kind,
       reason: { state: shortages.includes(finding?.kind ?? '') ? 'is failing' : undefined, text: title },
       facts: [quote(warning)],
-      steps: [advice],
+      steps: [findLoggedAdvice(warning)],
     },
   ];
 }

@@ -2,15 +2,11 @@ import { formatDuration } from '../../../util/format.ts';
 import { quoteShellArg } from '../../../util/strings.ts';
 import { findNodeMember, hasLastingProcess } from '../../checks/host/local-node.ts';
 import { showKubeletLog } from '../../commands/exit-advice.ts';
+import { describeFault, listFaults } from '../../commands/fault-advice.ts';
+import { findLoggedAdvice } from '../../commands/log-advice.ts';
 import { onHost } from '../../core/step.ts';
 import { timings } from '../../core/timings.ts';
-import {
-  abbreviatePaths,
-  describeSupervisor,
-  listFaults,
-  type PodError,
-  type SupervisorSample,
-} from '../../sample/local-node.ts';
+import { describeSupervisor, type PodError, type SupervisorSample } from '../../sample/local-node.ts';
 import type { SampleError } from '../../sample/sample.ts';
 import type { MemberView } from '../../view/view.ts';
 import type { CauseContext } from '../cause-definition.ts';
@@ -23,9 +19,9 @@ export function listMissingStarts(context: CauseContext): readonly LocalEvidence
   const member = findNodeMember(moment, view);
   const isClosed = listLocalErrors(context, member).some((error) => error?.code === 'port-closed');
   if (!isClosed || hasLastingProcess(moment) || (!member && view.clusterId !== undefined)) return [];
-  const faults = listFaults(localNode, 'exit', 'tls', 'data').map(({ text, remedy }) => ({
+  const faults = listFaults(localNode, 'exit', 'tls', 'data').map(({ text, brief, remedy }) => ({
     member,
-    reason: { state: 'is down', text: abbreviatePaths(text) },
+    reason: { state: 'is down', text: brief },
     facts: [text],
     steps: [remedy, commands.logs(toLocalHost(member))],
   }));
@@ -57,11 +53,13 @@ function explainUnit({ moment }: CauseContext, member: MemberView | undefined, s
   const { state, isEtcd } = supervisor;
   const { localNode } = moment.sample;
   // A fault in the unit's files comes last, and explains its failure.
-  const fault =
-    listFaults(localNode, 'supervisor').at(-1) ??
-    localNode?.faults?.find(({ effect, isSilent }) => effect === 'supervisor' && isSilent);
+  const silent = localNode?.faults?.find(({ effect, isSilent }) => effect === 'supervisor' && isSilent);
+  const fault = listFaults(localNode, 'supervisor').at(-1) ?? (silent && describeFault(silent));
   // A stop or a failure of etcd's own unit is in etcd's log.
-  if (isEtcd ? state !== 'stopped' || !fault : state !== 'stopped' && state !== 'failing') return undefined;
+  const explainsAbsence = isEtcd
+    ? state === 'stopped' && fault !== undefined
+    : state === 'stopped' || state === 'failing';
+  if (!explainsAbsence) return undefined;
   const [host, unit] = [toLocalHost(member), quoteShellArg(supervisor.unit)];
   const fix =
     state === 'failing'
@@ -82,7 +80,8 @@ export const quoteSupervisor = (supervisor: SupervisorSample): string =>
 export function listUnfinishedStarts(context: CauseContext): readonly LocalEvidence[] {
   const { moment, view, commands } = context;
   const isTimeout = (error: SampleError | undefined) => error?.kind === 'timeout';
-  return (moment.sample.diagnostics?.starts ?? []).flatMap(({ memberId, at, lastLine, title = lastLine, advice }) => {
+  return (moment.sample.diagnostics?.starts ?? []).flatMap((start) => {
+    const { memberId, at, lastLine, title = lastLine } = start;
     const member = view.members.find(({ id }) => id === memberId);
     const seconds = (moment.at - at) / 1000;
     if (seconds < timings.startSeconds || !listLocalErrors(context, member).some(isTimeout)) return [];
@@ -92,7 +91,7 @@ export function listUnfinishedStarts(context: CauseContext): readonly LocalEvide
       reason: { state: 'has not finished starting', text: title },
       facts: [`it started ${formatDuration(seconds)} ago, and its log ends with: ${lastLine}`],
       steps: [
-        advice,
+        findLoggedAdvice(start),
         onHost(host, 'ps -o pid,stat,wchan:24,cmd -C etcd,k3s-server', 'T is stopped, D is waiting for the disk'),
         commands.logs(host),
       ],

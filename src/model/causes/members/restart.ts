@@ -5,7 +5,6 @@ import { findFrequentDisconnects } from '../../history/episodes/failed-starts.ts
 import { findRecentExits } from '../../history/episodes/member-exits.ts';
 import { listRestartRisks } from '../../maintenance/restart-risks.ts';
 import { findLabelById } from '../../sample/access.ts';
-import { abbreviatePaths } from '../../sample/local-node.ts';
 import { isUnavailable } from '../../view/members/member-state.ts';
 import type { MemberView } from '../../view/view.ts';
 import {
@@ -135,7 +134,7 @@ export const restartRisk: CauseDefinition = {
       return {
         about: getSoleMember(members),
         confidence: 'high',
-        headline: `${members.length > 1 ? 'Each of ' : ''}${joinLabels(members)}: ${abbreviatePaths(risk.reason)}.`,
+        headline: `${members.length > 1 ? 'Each of ' : ''}${joinLabels(members)}: ${risk.warning?.shortReason ?? risk.reason}.`,
         effect: risk.warning?.effect,
         support: group.map(({ finding }) => finding),
         ownConsequences: risk.id.startsWith('start-') ? ['settings-differ'] : [],

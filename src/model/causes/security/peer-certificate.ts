@@ -3,6 +3,7 @@ import { joinNames } from '../../../util/format.ts';
 import { quoteShellArg } from '../../../util/strings.ts';
 import { findFaultyCertificates, isTargetIsolated } from '../../checks/security/peer-certificate.ts';
 import { showExpiryStep } from '../../commands/distributions.ts';
+import { listFaults } from '../../commands/fault-advice.ts';
 import {
   formatTargetNames,
   getTargetPeerUrl,
@@ -11,7 +12,6 @@ import {
 } from '../../commands/polled-targets.ts';
 import { type CommandStep, rotateCaAdvice } from '../../core/step.ts';
 import { type CertificateFault, findPeerCertificate } from '../../sample/certificate-faults.ts';
-import { listFaults } from '../../sample/local-node.ts';
 import { servesPeersOnly } from '../../sample/peer-port-sample.ts';
 import type { Finding } from '../../view/finding.ts';
 import { type CauseContext, type CauseDefinition, detail } from '../cause-definition.ts';

@@ -1,11 +1,12 @@
 import { formatDuration, joinNames } from '../../../util/format.ts';
+import { type DescribedFault, listFaults } from '../../commands/fault-advice.ts';
+import { findLoggedAdvice } from '../../commands/log-advice.ts';
 import { trimPeriod } from '../../core/message.ts';
 import { type Severity, sortBySeverity } from '../../core/severity.ts';
 import { isPresent } from '../../core/step.ts';
 import { timings } from '../../core/timings.ts';
 import type { Moment } from '../../history/moment.ts';
 import { hasResponded, seesLeader } from '../../sample/access.ts';
-import { abbreviatePaths, listFaults, omitOptionAdvice, type StartFault } from '../../sample/local-node.ts';
 import type { EmptyStart } from '../../sample/log-sample.ts';
 import type { SampleError } from '../../sample/sample.ts';
 import type { Facts } from '../../view/facts.ts';
@@ -57,7 +58,7 @@ export type NodeProblem = {
   readonly evidence: readonly string[];
   readonly remedy: string;
   /** The fault in the host's files that explains it. */
-  readonly fault?: StartFault | undefined;
+  readonly fault?: DescribedFault | undefined;
   /** The error of a client, unless a file explains it. */
   readonly error?: SampleError | undefined;
 };
@@ -121,11 +122,11 @@ function checkClient({ sample }: Moment): NodeProblem | undefined {
   // Discovery can pick a certificate that no real client uses.
   const isCertain = isApiServer || (apiServer === undefined && (fault !== undefined || isServerFault(error)));
   const brief = isApiServer ? 'the API server cannot use etcd' : "this node's client certificate does not work";
-  const reason = omitOptionAdvice(error.text);
+  const { text: reason, brief: shortReason } = error.problem ?? { text: error.text, brief: error.text };
   return {
     id: 'client',
     severity: isCertain ? 'critical' : 'warning',
-    text: `${brief}: ${abbreviatePaths(fault?.text ?? reason)}`,
+    text: `${brief}: ${fault?.brief ?? shortReason}`,
     brief,
     effect: isApiServer ? 'New connections fail. Open ones can still work.' : undefined,
     evidence: [fault?.text, `a connection to ${endpoint} with its settings fails: ${reason}`].filter(isPresent),
@@ -142,17 +143,17 @@ function checkClientLogs(moment: Moment, facts: Facts): NodeProblem | undefined 
   const member = findNodeMember(moment, facts);
   // Without a working etcd, its clients fail too. The cause of the outage then quotes them.
   if (diagnostics?.complaint === undefined || !member || !seesLeader(member.sample)) return undefined;
-  const { text, advice, lastAt, isOwnError } = diagnostics.complaint;
+  const { text, brief, lastAt, isOwnError } = diagnostics.complaint;
   const isRestartRisk = isOwnError && localNode?.supervisor?.state === 'failing';
   if (isRestartRisk || lastAt < (member.startedAt ?? 0) + timings.startSeconds * 1000) return undefined;
   const evidence = [`it was last logged ${formatAge(moment, lastAt)} ago`];
-  const [brief] = text.split(': ');
-  return { id: 'logged', severity: isOwnError ? 'warning' : 'critical', text, brief, evidence, remedy: advice };
+  const remedy = findLoggedAdvice(diagnostics.complaint) ?? '';
+  return { id: 'logged', severity: isOwnError ? 'warning' : 'critical', text, brief, evidence, remedy };
 }
 
 const formatAge = ({ at }: Pick<Moment, 'at'>, since: number): string => formatDuration(Math.max(0, at - since) / 1000);
 
-/** Nobody can acknowledge a reinstall, so the warning has to end by itself. */
+/** The warning becomes a note after this long, because nobody can acknowledge a reinstall. */
 const emptyStartWarningMs = 3_600_000;
 
 export const describeEmptyStart = (start: EmptyStart, at: number): string =>
@@ -162,9 +163,10 @@ function checkEmptyStart({ sample, at }: Moment): NodeProblem | undefined {
   const start = sample.diagnostics?.emptyStart;
   if (start === undefined) return undefined;
   const [fault] = listFaults(sample.localNode, 'data');
+  const severity = at < start.at + emptyStartWarningMs ? 'warning' : 'info';
   return {
     id: 'empty-start',
-    severity: fault ? 'critical' : at < start.at + emptyStartWarningMs ? 'warning' : 'info',
+    severity: fault ? 'critical' : severity,
     text: describeEmptyStart(start, at),
     brief: 'etcd started without data',
     fault,

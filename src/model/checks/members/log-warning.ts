@@ -1,5 +1,6 @@
 import { isLoopback } from '../../../util/address.ts';
 import { formatDuration, formatTimes } from '../../../util/format.ts';
+import { findLoggedAdvice } from '../../commands/log-advice.ts';
 import { timings } from '../../core/timings.ts';
 import { listEpisodes } from '../../history/episodes/episodes.ts';
 import type { Moment } from '../../history/moment.ts';
@@ -33,7 +34,8 @@ export const logWarningCheck: Check = {
       unit: 'count',
       text: `${summary} (repeated in its log)`,
       shorter: [summary],
-      remedy: warning.advice ?? 'etcdoc does not know this message. Read it in context with etcdoc diagnose logs.',
+      remedy:
+        findLoggedAdvice(warning) ?? 'etcdoc does not know this message. Read it in context with etcdoc diagnose logs.',
       evidence: [describeRepeats(warning), ...(client === undefined ? [] : [describeClient(client, facts)])],
       source: 'the server log',
     };

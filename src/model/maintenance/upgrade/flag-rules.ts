@@ -1,5 +1,6 @@
 import { joinLabels, joinNames } from '../../../util/format.ts';
 import { getDistributionProfile } from '../../commands/distributions.ts';
+import { formatSettingFix } from '../../commands/setting-fixes.ts';
 import { gateResults } from '../../core/gate-result.ts';
 import { findFlagReplacement, getSettingEffect, isFlagAccepted, versionedFlags } from '../../releases/etcd-flags.ts';
 import { getDistributionUpgrade } from '../../releases/upgrade-facts.ts';
@@ -83,7 +84,8 @@ function checkRejectedValues({ members, target }: UpgradeContext) {
     const labels = joinLabels([...new Set(group.map(({ member }) => member))]);
     const files = [...new Set(group.flatMap(({ file }) => file ?? []))];
     const text = `${target} does not start with ${setting}, as on ${labels}${files.length > 0 ? ` (${joinNames(files)})` : ''}`;
-    return no('rejected-value', text, `${group[0]?.remedy}, and restart one member at a time`);
+    const fix = formatSettingFix(group[0] ?? { fix: 'correct' });
+    return no('rejected-value', text, `${fix}, and restart one member at a time`);
   });
 }
 

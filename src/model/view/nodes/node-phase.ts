@@ -23,9 +23,7 @@ export type StepPhase =
 type NodeWork = 'restart' | 'etcd-restart' | 'upgrade' | 'drain';
 
 /** A node that is `not-back` lacks its kubelet or its API server. It goes on to `next` once they run. */
-export type NodePhase =
-  | StepPhase
-  | { readonly kind: 'not-back'; readonly shortfall: NodeShortfall; readonly next: StepPhase };
+type NodePhase = StepPhase | { readonly kind: 'not-back'; readonly shortfall: NodeShortfall; readonly next: StepPhase };
 
 /** A maintenance and its phase. Readers switch on the phase, and take only times and names from the other fields. */
 export type NodeSteps = NodeMaintenance & { readonly phase: NodePhase };

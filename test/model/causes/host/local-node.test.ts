@@ -14,11 +14,21 @@ const refused = {
   error: { kind: 'refused', code: 'port-closed', text: 'connection refused' },
 } as const;
 const down = { clusterId: undefined, members: [], endpoints: [refused] };
-const emptyKey = { effect: 'tls', answer: 'no', text: '/pki/a.key is empty', remedy: 'Restore it' } as const;
+const emptyKey = {
+  effect: 'tls',
+  answer: 'no',
+  fact: { kind: 'pem-empty', file: '/pki/a.key', role: '--key-file', config: '/etcd.yaml' },
+} as const;
 const exited = (kind: string, fields = {}) => ({
   exits: [{ at: startTimeMs, kind, text: 'its own words', count: 1, hasRestarted: false, ...fields }],
 });
-const complaint = { text: 'RKE2 failed to join', advice: 'Fix it.', lastAt: startTimeMs + 60_000, isOwnError: false };
+const complaint = {
+  text: 'RKE2 failed to join',
+  brief: 'RKE2 failed to join',
+  advice: 'Fix it.',
+  lastAt: startTimeMs + 60_000,
+  isOwnError: false,
+};
 
 function diagnose(changes: Partial<ClusterSample>, samples: readonly ClusterSample[] = buildSamples({})) {
   const view = makeView(
@@ -38,9 +48,12 @@ test.each<[RegExp, Partial<ClusterSample>]>([
   [/^unknown: .* other members are unknown/, down],
   [/^unhealthy: The only member is not running. The cluster is down/, { ...down, diagnostics: { isOnlyMember: true } }],
   [/exited: its own words/, { ...down, diagnostics: exited('service-failed') }],
-  [/exited: a.key is empty/, { ...down, localNode: { faults: [emptyKey] }, diagnostics: exited('bad-tls-file') }],
   [
-    /exited: OOM killed.*a.key is empty/,
+    /exited: a.key \(--key-file\) is empty/,
+    { ...down, localNode: { faults: [emptyKey] }, diagnostics: exited('bad-tls-file') },
+  ],
+  [
+    /exited: OOM killed.*a.key .* is empty/,
     { ...down, localNode: { faults: [emptyKey] }, diagnostics: exited('out-of-memory') },
   ],
   [

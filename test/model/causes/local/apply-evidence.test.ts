@@ -31,9 +31,13 @@ function diagnose({ diagnostics, node }: Source, state: State, away: number, oth
   return { headline, why: why.join('\n'), steps: steps.map(formatStep) };
 }
 
-const fault = { answer: 'no', text: 'REASON', remedy: 'FIX' } as const;
+const fault = { answer: 'no', fact: { kind: 'recorded', text: 'REASON', brief: 'REASON', remedy: 'FIX' } } as const;
 const failing = { unit: 'k3s', state: 'failing', lastError: 'REASON' } as const;
-const failure = { effect: 'supervisor', ...fault, text: 'k3s keeps exiting: REASON' } as const;
+const failure = {
+  effect: 'supervisor',
+  ...fault,
+  fact: { kind: 'supervisor-failing', unit: 'k3s', error: 'REASON' },
+} as const;
 
 describe.each([1, 2, 3])('with %i of 3 members away', (away) => {
   test.each<[string, State, Source, RegExp]>([
