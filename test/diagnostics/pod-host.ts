@@ -2,6 +2,7 @@ import { mkdirSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { makeMember, makePage } from '../../lab/samples/samples.ts';
+import { trackLocalEtcd } from '../../src/collector/host/local-runs.ts';
 import type { LocalConnection } from '../../src/collector/wal/local-connection.ts';
 import { createAutoDiagnostics } from '../../src/diagnostics/auto/auto-diagnostics.ts';
 import type { ClusterSample, MemberSample } from '../../src/model/sample/sample.ts';
@@ -49,12 +50,15 @@ export function createPodHost(files: Record<string, string>) {
   const searchLocal = async () => ({ found: [{ dataDir, distribution: 'kubeadm' }] });
   const auto = createAutoDiagnostics({ hostRoot: root, searchLocal } as unknown as LocalConnection, 60_000);
   onTestFinished(auto.close);
+  const addLocalEtcd = trackLocalEtcd({});
   const samples: ClusterSample[] = [];
   async function poll(local: MemberSample, { b = makeRunningMember('b'), intervalSeconds = 10 } = {}) {
     for (let count = 0; count < 3; count++) {
       const mono = (samples.at(-1)?.mono ?? performance.now()) + intervalSeconds * 1000;
       const members = [makeRunningMember('a'), b, local];
-      samples.push(await auto.add({ at: Date.now(), mono, intervalSeconds, clusterId: '7', members, endpoints: [] }));
+      samples.push(
+        await auto.add(addLocalEtcd({ at: Date.now(), mono, intervalSeconds, clusterId: '7', members, endpoints: [] })),
+      );
     }
     const view = makeView(samples, { distribution: 'kubeadm' });
     const diagnosis = getDiagnosis(view);

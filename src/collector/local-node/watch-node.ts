@@ -1,7 +1,7 @@
 import { listFaults } from '../../model/commands/fault-advice.ts';
-import { hasResponded, isOnThisHost } from '../../model/sample/access.ts';
+import { countRestarts, hasResponded, isOnThisHost } from '../../model/sample/access.ts';
 import { faultEffects } from '../../model/sample/local-node.ts';
-import type { ClientProbe, ClusterSample, LocalNode, MemberSample } from '../../model/sample/sample.ts';
+import type { ClientProbe, ClusterSample, LocalNode } from '../../model/sample/sample.ts';
 import { isDue } from '../../util/time.ts';
 import type { NodeWatcher } from '../host/local-hosts.ts';
 import type { LocalConnection } from '../wal/local-connection.ts';
@@ -19,7 +19,6 @@ export function watchLocalNode(connection: LocalConnection, signal: AbortSignal)
   let inspect: ReturnType<typeof createNodeInspector> | undefined;
   let hasFiles = discoveryWarning !== undefined || distribution !== undefined;
   let { dataDir } = connection;
-  let lastId: string | undefined;
   let last: { readonly state: string; readonly node: InspectedNode; readonly mono: number } | undefined;
   let isInspecting = false;
 
@@ -36,8 +35,14 @@ export function watchLocalNode(connection: LocalConnection, signal: AbortSignal)
   }
 
   function describeNode(query: NodeQuery): InspectedNode {
-    const { sample, member } = query;
-    const state = `${member?.id} ${member?.host?.etcdStartSeconds} ${member && hasResponded(member)} ${member?.statusError?.kind}`;
+    const { sample, member, pid } = query;
+    const state = [
+      member?.id,
+      pid,
+      countRestarts(sample),
+      member && hasResponded(member),
+      member?.statusError?.kind,
+    ].join();
     const node = last?.state === state ? last.node : undefined;
     const isTroubled = (member ? !hasResponded(member) : sample.endpoints.length > 0) || (node && hasTrouble(node));
     const trouble = node?.apiServer?.error?.kind === 'tls' ? 'rejected' : 'troubled';
@@ -47,16 +52,14 @@ export function watchLocalNode(connection: LocalConnection, signal: AbortSignal)
     return node ?? { isPending: true };
   }
 
-  return (sample, findProcess) => {
-    const member = findOwnMember(sample, connection, lastId);
-    lastId = member?.id;
+  return (sample, ownDataDir) => {
+    const { memberId, pid } = sample.localEtcd ?? {};
+    const member = sample.members.find(({ id }) => id === memberId);
     hasFiles ||= member?.host?.nextStart?.drift !== undefined;
     const ownClient = findOwnTlsError(sample, connection);
     if (!hasFiles && ownClient === undefined) return sample;
-    const { inspection, ...node } = hasFiles
-      ? describeNode({ sample, member, ...(member && findProcess(member.id)) })
-      : {};
-    const localNode = { ...node, memberId: member?.id, ownClient };
+    const { inspection, ...node } = hasFiles ? describeNode({ sample, member, pid, dataDir: ownDataDir }) : {};
+    const localNode = { ...node, memberId, ownClient };
     if (member?.host === undefined || !(node.isPending || node.faults?.length || inspection))
       return { ...sample, localNode };
     // A daemon relays the host of its member, so the gate on other hosts knows the faults too.
@@ -73,14 +76,6 @@ const hasTrouble = ({ faults, apiServer, supervisor }: LocalNode): boolean =>
   listFaults({ faults }, ...faultEffects).length > 0 ||
   apiServer?.error !== undefined ||
   supervisor?.state === 'starting';
-
-/** A member without a process or data on this host is recognized by the peer URL or the name in its settings. */
-function findOwnMember({ members }: ClusterSample, { member }: LocalConnection, lastId: string | undefined) {
-  const isConfigured = ({ name, peerUrls }: MemberSample) =>
-    member !== undefined && (name === member.name || peerUrls.includes(member.peerUrl ?? ''));
-  const local = members.filter(isOnThisHost);
-  return local.find(isConfigured) ?? local[0] ?? members.find(isConfigured) ?? members.find(({ id }) => id === lastId);
-}
 
 function findOwnTlsError({ members, endpoints }: ClusterSample, connection: LocalConnection): ClientProbe | undefined {
   if (!connection.tls.isDiscovered) return undefined;

@@ -49,7 +49,13 @@ import {
   portStates,
   type UnresolvedNames,
 } from '../../model/sample/peer-port-sample.ts';
-import { type ClientProbe, type LocalNode, maxPolledMembers, type StartFlags } from '../../model/sample/sample.ts';
+import {
+  type ClientProbe,
+  type LocalEtcd,
+  type LocalNode,
+  maxPolledMembers,
+  type StartFlags,
+} from '../../model/sample/sample.ts';
 import * as writes from '../../model/sample/writes-sample.ts';
 import { getOwn } from '../../util/json.ts';
 import {
@@ -207,6 +213,12 @@ const clientError = recordedError.overwrite((error) => {
 });
 
 const clientProbe = z.object({ endpoint: zText, error: clientError.optional() } satisfies FieldSchemas<ClientProbe>);
+
+export const localEtcdSchema = z.object({
+  memberId: zText.optional(),
+  pid: zNumber.optional(),
+  restarts: z.record(z.string().max(40), zNumber),
+} satisfies FieldSchemas<LocalEtcd>);
 
 export const localNodeSchema = z.object({
   memberId: zText.optional(),

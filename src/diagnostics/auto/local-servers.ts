@@ -68,6 +68,8 @@ export function createLocalServers(base: LocalConnection) {
   return { connection: searchLocal === undefined ? base : { ...base, searchLocal: search }, findServers };
 }
 
-/** The server that `sample.localNode` describes. */
-export const pickOwnServer = (servers: readonly LocalServer[], { localNode }: ClusterSample): LocalServer | undefined =>
-  servers.find(({ memberId }) => memberId === localNode?.memberId) ?? (servers.length === 1 ? servers[0] : undefined);
+/** Returns the server of the sample's own member, or else the only one. */
+export function pickOwnServer(servers: readonly LocalServer[], { localEtcd }: ClusterSample): LocalServer | undefined {
+  const own = servers.find(({ memberId }) => memberId === localEtcd?.memberId);
+  return own ?? (servers.length === 1 ? servers[0] : undefined);
+}

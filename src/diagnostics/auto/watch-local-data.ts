@@ -4,7 +4,7 @@ import { existsOnHost, globHostFiles, openHost } from '../../collector/discovery
 import { readNextStart } from '../../collector/discovery/next-start.ts';
 import { canSeeProcesses } from '../../collector/discovery/visibility.ts';
 import { getDistributionProfile } from '../../model/commands/distributions.ts';
-import { hasResponded, isWitnessed } from '../../model/sample/access.ts';
+import { countRestarts, hasResponded, isWitnessed } from '../../model/sample/access.ts';
 import type { AutoDiagnostics } from '../../model/sample/auto-diagnostics.ts';
 import type { EmptyStart } from '../../model/sample/log-sample.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
@@ -40,9 +40,8 @@ export function watchLocalData(findServers: FindServers): Watcher {
   }
 
   return {
-    observe({ members, localNode }) {
-      const own = members.find(({ id }) => id === localNode?.memberId);
-      wanted = localNode === undefined ? '' : `${members.some(hasOwnResponse)} ${own?.host?.etcdStartSeconds}`;
+    observe(sample) {
+      wanted = sample.localNode === undefined ? '' : `${sample.members.some(hasOwnResponse)} ${countRestarts(sample)}`;
       return wanted !== read;
     },
     async run(sample, signal) {

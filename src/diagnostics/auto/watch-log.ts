@@ -1,8 +1,8 @@
 import { getDistributionProfile } from '../../model/commands/distributions.ts';
 import { findOngoingLoop, maxLoopRunSeconds } from '../../model/history/episodes/crash-loop.ts';
-import { getStartTime, hasRestartedBetween } from '../../model/history/episodes/process-start.ts';
+import { getStartTime } from '../../model/history/episodes/process-start.ts';
+import { countRestarts } from '../../model/sample/access.ts';
 import type { LoggedExit, UnfinishedStart } from '../../model/sample/log-sample.ts';
-import type { MetricSet } from '../../model/sample/metric-set.ts';
 import type { ClusterSample, SampleError } from '../../model/sample/sample.ts';
 import { dropUnlistedIds } from '../../util/collections.ts';
 import { findNewestFile } from './follow-log.ts';
@@ -15,7 +15,7 @@ const recheckMs = { first: 2000, max: 30_000 };
 /** An exit explains a crash loop for this long after etcd has started again. */
 const exitRetentionMs = 120_000;
 
-type MemberUptime = { readonly respondedAt: number; readonly page: MetricSet | undefined };
+type MemberUptime = { readonly respondedAt: number; readonly restarts: number; readonly hasMetrics: boolean };
 type LogTailResult = {
   readonly fingerprint: LogFingerprint | undefined;
   readonly exit: LoggedExit | undefined;
@@ -38,16 +38,19 @@ export function watchExits(findServers: FindServers): Watcher {
   /** When the first read of this incident began, until it succeeds. */
   let unreadSinceMono: number | undefined;
 
-  const trackRestarts = ({ members, at }: ClusterSample) => {
+  const noteResponses = (sample: ClusterSample) => {
+    const { members, at } = sample;
     dropUnlistedIds(uptimes, members);
     for (const { id, status, metrics } of members) {
       if (status === undefined) continue;
-      const { page: before, respondedAt = at } = uptimes.get(id) ?? {};
-      const page = metrics?.set ?? before;
+      const last = uptimes.get(id);
+      const restarts = countRestarts(sample, id);
       // A member that is young when it is first seen could be between two failures.
-      const isYoung = before === undefined && at < ((page && getStartTime(page)) ?? 0) + maxLoopRunSeconds * 1000;
-      if (isYoung || (before && page && hasRestartedBetween(before, page, respondedAt))) restarted.add(id);
-      uptimes.set(id, { respondedAt: at, page });
+      const startedAt = last?.hasMetrics ? undefined : metrics && getStartTime(metrics.set);
+      const isYoung = startedAt !== undefined && at < startedAt + maxLoopRunSeconds * 1000;
+      const isBack = last === undefined ? exits.length > 0 : restarts !== last.restarts;
+      if (isYoung || isBack) restarted.add(id);
+      uptimes.set(id, { respondedAt: at, restarts, hasMetrics: last?.hasMetrics || metrics !== undefined });
     }
   };
 
@@ -72,12 +75,10 @@ export function watchExits(findServers: FindServers): Watcher {
 
   return {
     observe(sample) {
-      trackRestarts(sample);
+      noteResponses(sample);
       const before = down;
       down = listDown(sample);
       if (down.length === 0) unreadSinceMono = undefined;
-      // Without metrics, a return is the only sign of a restart.
-      if (exits.length > 0) for (const id of before) if (!down.includes(id)) restarted.add(id);
       isNewIncident ||= restarted.size > 0 || down.some((id) => !before.includes(id));
       return (isNewIncident || (down.length > 0 && servers.length > 0)) && sample.mono >= lastRunMono + recheckMs.first;
     },
@@ -106,13 +107,13 @@ export function watchExits(findServers: FindServers): Watcher {
       delayMs = Math.min(2 * delayMs, recheckMs.max);
     },
     isPending: () => unreadSinceMono !== undefined,
-    report({ at, members, localNode }) {
+    report({ at, members, localEtcd }) {
       if (performance.now() > (unreadSinceMono ?? Number.NaN) + recheckMs.first && exits.length === 0)
         return { logError: 'the read did not finish in time' };
       const current = exits.flatMap((exit) => {
         // Without a WAL, or with that of a former member, only the settings identify the member.
         const listed = members.find(({ id, name }) => (exit.memberId ? id === exit.memberId : name === exit.name));
-        const memberId = listed?.id ?? (reads.size === 1 ? localNode?.memberId : undefined) ?? exit.memberId;
+        const memberId = listed?.id ?? (reads.size === 1 ? localEtcd?.memberId : undefined) ?? exit.memberId;
         const respondedAt = uptimes.get(memberId ?? '')?.respondedAt ?? 0;
         const hasRestarted = exit.hasRestarted || respondedAt > exit.at + 1000;
         const isOld = at > exit.at + exitRetentionMs && findOngoingLoop(exit.history, at) === undefined;

@@ -1,4 +1,5 @@
 import { genericProfile, getDistributionProfile } from '../../model/commands/distributions.ts';
+import { countRestarts } from '../../model/sample/access.ts';
 import type { AutoDiagnostics } from '../../model/sample/auto-diagnostics.ts';
 import type { LoggedWarning } from '../../model/sample/log-sample.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
@@ -39,7 +40,7 @@ export function watchWarnings(findServers: FindServers): Watcher {
   let logs: readonly FollowedLog[] = [];
   let result: AutoDiagnostics | undefined;
   const getProblemPause = createProblemBackoff();
-  let searchedFor: number | undefined;
+  let searchedFor: string | undefined;
   let lastRunMono = Number.NEGATIVE_INFINITY;
   let waitMs = 0;
 
@@ -59,7 +60,7 @@ export function watchWarnings(findServers: FindServers): Watcher {
   return {
     observe(sample) {
       const pauseMs = Math.min(waitMs, getProblemPause(sample) ?? waitMs);
-      if (hashConnections(sample, servers) !== searchedFor) return sample.mono >= lastRunMono + delayMs.short;
+      if (describeRuns(sample, servers) !== searchedFor) return sample.mono >= lastRunMono + delayMs.short;
       return servers.length > 0 && sample.mono >= lastRunMono + pauseMs;
     },
     async run(sample, signal) {
@@ -67,9 +68,9 @@ export function watchWarnings(findServers: FindServers): Watcher {
       waitMs = delayMs.normal;
       const isServing = ({ server }: FollowedLog) =>
         sample.members.some(({ id, status }) => id === server.memberId && status !== undefined);
-      const hasChanged = hashConnections(sample, servers) !== searchedFor;
+      const hasChanged = describeRuns(sample, servers) !== searchedFor;
       if (hasChanged) servers = await findServers(sample);
-      searchedFor = hashConnections(sample, servers);
+      searchedFor = describeRuns(sample, servers);
       if (hasChanged || logs.length === 0 || logs.some((log) => !log.warnings || !isServing(log)))
         logs = await openLogs();
       const waits: number[] = [];
@@ -88,13 +89,11 @@ function summarize(logs: readonly FollowedLog[]): AutoDiagnostics | undefined {
   return logError === undefined ? undefined : { logError };
 }
 
-/** Changes when a local member restarts, which starts a new log file. Until one is known, any member can be local. */
-function hashConnections({ members }: ClusterSample, servers: readonly LocalServer[]): number {
-  let hash = 0;
-  for (const { id, status } of members)
-    if (status !== undefined && (servers.length === 0 || servers.some(({ memberId }) => memberId === id)))
-      hash += (status.connectedMono ?? 0) + 1;
-  return hash;
+/** Changes when a local member stops or restarts, which starts a new log file. Until one is known, any can be local. */
+function describeRuns(sample: ClusterSample, servers: readonly LocalServer[]): string {
+  const isLocal = (id: string) => servers.length === 0 || servers.some(({ memberId }) => memberId === id);
+  const serving = sample.members.filter(({ id, status }) => status !== undefined && isLocal(id));
+  return serving.map(({ id }) => `${id} ${countRestarts(sample, id)}`).join();
 }
 
 /** Returns the number of new warnings. */

@@ -71,9 +71,9 @@ const restorePem = (config: string): string => `Restore the right file, or corre
 const undoTlsChange = 'Undo the last change to the certificates or their paths';
 
 const describePem =
-  (problem: string) =>
+  (describe: (name: string) => string) =>
   ({ file, role, config }: FaultNames<'pem-missing'>, effect: StartFault['effect']): Wording => ({
-    text: `${file} (${role}) ${problem}`,
+    text: describe(`${file} (${role})`),
     remedy: effect === 'tls' ? restorePem(config) : undoTlsChange,
   });
 
@@ -163,10 +163,10 @@ const wordings: Wordings = {
     text: `--${flag} is not set, but ${neededBy} needs it`,
     remedy: `Set --${flag} in ${config}`,
   }),
-  'pem-missing': describePem('does not exist'),
-  'pem-empty': describePem('is empty'),
-  'no-certificate': describePem('has no valid certificate'),
-  'no-private-key': describePem('has no valid private key'),
+  'pem-missing': describePem((name) => `${name} does not exist`),
+  'pem-empty': describePem((name) => `${name} is empty`),
+  'no-certificate': describePem((name) => `${name} has no valid certificate`),
+  'no-private-key': describePem((name) => `${name} has no valid private key`),
   'key-mismatch': ({ file, role, otherFile, otherRole, config }) => ({
     text: `${file} (${role}) does not match ${otherFile} (${otherRole})`,
     remedy: restorePem(config),

@@ -199,3 +199,7 @@ export const hasSlowStatus = ({ status, statusError }: MemberSample): boolean =>
 
 export const hasSlowScrape = ({ metrics, metricsError }: MemberSample): boolean =>
   metrics === undefined ? metricsError?.kind === 'timeout' : !metrics.relay && metrics.seconds >= slowScrapeSeconds;
+
+/** The number changes when the member, by default the local one, has possibly restarted. */
+export const countRestarts = ({ localEtcd }: ClusterSample, memberId = localEtcd?.memberId ?? ''): number =>
+  localEtcd?.restarts[memberId] ?? 0;

@@ -292,6 +292,7 @@ export type ClusterSample = {
   /** Certificates in files: the client's own, and those that discovery found. */
   readonly certificates?: readonly CertificateSample[] | undefined;
   readonly hungFileSystems?: readonly HungFileSystem[] | undefined;
+  readonly localEtcd?: LocalEtcd | undefined;
   readonly localNode?: LocalNode | undefined;
   /** The writes since the previous sample. Undefined without access to a member's WAL. */
   readonly writes?: WritesSample | undefined;
@@ -322,9 +323,21 @@ export type StartFlags = {
   readonly hasExperimental?: boolean | undefined;
 };
 
+/** Which etcd is local, and whether it has restarted, as decided by `collector/host/local-runs.ts`. */
+export type LocalEtcd = {
+  /** The polled member that runs here, or that this host is configured to be. */
+  readonly memberId?: string | undefined;
+  readonly pid?: number | undefined;
+  /**
+   * The number of possible restarts since the first sample, by member ID. It covers all members, because a member's WAL
+   * can show later that it is local too.
+   */
+  readonly restarts: Readonly<Record<string, number>>;
+};
+
 /** What the host of etcdoc shows about its own etcd. None of it needs a response from etcd, or a member ID. */
 export type LocalNode = {
-  /** The polled member that runs here, or that this host is configured to be. */
+  /** A copy of the ID in `LocalEtcd`, which older recordings lack. */
   readonly memberId?: string | undefined;
   /** The inspection has not finished, so the other fields are unknown. */
   readonly isPending?: boolean | undefined;

@@ -260,6 +260,7 @@ const sample: EveryField<ClusterSample> = {
   notices: ['the TLS files have changed'],
   certificates: [{ what: 'peer CA /etc/etcd/ca.crt', notAfter: 1_790_000_000_000, isOfApiServer: true }],
   writes,
+  localEtcd: { memberId: 'a', pid: 77, restarts: { a: 2 } },
   localNode: {
     memberId: 'a1',
     isPending: true,

@@ -2,6 +2,7 @@ import { appendFileSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { makeMember } from '../../../lab/samples/samples.ts';
+import { trackLocalEtcd } from '../../../src/collector/host/local-runs.ts';
 import type { LocalConnection } from '../../../src/collector/wal/local-connection.ts';
 import { createAutoDiagnostics } from '../../../src/diagnostics/auto/auto-diagnostics.ts';
 import { sampleKeyspace } from '../../../src/diagnostics/auto/sample-keyspace.ts';
@@ -41,11 +42,12 @@ function createHost(log: string, walSecondsAgo = 600) {
   };
   const auto = createAutoDiagnostics({ hostRoot: root, searchLocal } as unknown as LocalConnection, 60_000);
   onTestFinished(auto.close);
+  const addLocalEtcd = trackLocalEtcd({});
   const samples: ClusterSample[] = [];
   const poll = async (parts: Pick<ClusterSample, 'members' | 'endpoints'>) => {
     for (let count = 0; count < 3; count++) {
       const mono = performance.now() + samples.length * 10_000;
-      samples.push(await auto.add({ at: Date.now(), mono, intervalSeconds: 10, ...parts }));
+      samples.push(await auto.add(addLocalEtcd({ at: Date.now(), mono, intervalSeconds: 10, ...parts })));
     }
     const [cause] = makeView(samples).causes;
     return { headline: cause?.headline, steps: toStepTexts(cause?.do), ...samples.at(-1)?.diagnostics };
