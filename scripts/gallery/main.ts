@@ -13,8 +13,9 @@ import { type FaultResult, renderTimesPage } from './times.ts';
 // Injects faults into real clusters and takes screenshots of `etcdoc top` at each terminal size and in each theme:
 // FAULT-SIZE-THEME.svg during the fault, and FAULT-after-SIZE-THEME.svg a minute after recovery.
 // times.md shows how soon the headline was correct. Slow disks need strace.
-// gallery.ts [FAULT...] --out DIR [--sizes 80x24,...] [--themes dark,light] [--runs N] [--calm SECONDS] [--record]
-// gallery.ts [FAULT|FILE...] --replay --out DIR [--sizes 80x24,...] [--themes dark,light]
+// npm run gallery -- [FAULT...] --out DIR [--sizes 80x24,...] [--themes dark,light] [--runs N]
+//   [--calm SECONDS] [--record]
+// npm run gallery -- [FAULT|FILE...] --replay --out DIR [--sizes 80x24,...] [--themes dark,light]
 // --replay needs no cluster. It draws each state of the recorded faults and Kubernetes recordings.
 // --record also saves FAULT.ndjson.gz. test/fixtures/gallery has these for faults without a recorded incident.
 

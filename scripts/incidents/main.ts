@@ -7,7 +7,7 @@ import { runIncident } from './run-incident.ts';
 
 // Injects faults into real clusters and prints the first cause that etcdoc reports, the delay, and any false alarms.
 // --record also records the recovery and saves the samples for the tests. A slow disk needs strace.
-// incidents.ts [NAME...] [--record]
+// npm run incidents -- [NAME...] [--record]
 
 keepDataInMemory();
 const { selected, record } = parseOrExit('incidents', () => {

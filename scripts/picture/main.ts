@@ -10,7 +10,7 @@ import { scenes } from './scenes.ts';
 
 // Records real clusters under a load like that of Kubernetes, and draws the README's pictures from the recordings.
 // All scenes together take about ten minutes. They need strace, a C compiler and an idle machine.
-// picture.ts [slow-disk] [writers] [laptop] [maintenance] [--redraw] [--recordings DIR] [--out DIR]
+// npm run picture -- [slow-disk] [writers] [laptop] [maintenance] [--redraw] [--recordings DIR] [--out DIR]
 // --redraw draws the saved recordings again, which takes seconds.
 // The exit code is 1 if a scene failed or a picture shows a problem that its scene did not cause.
 

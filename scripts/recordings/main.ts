@@ -9,7 +9,7 @@ import { embedDemo } from './embed-demo.ts';
 import { recordScenario, scenarios } from './scenarios.ts';
 
 // Records faults on real clusters, for the tests and `etcdoc demo`. A slow disk needs strace and permission to trace.
-// make-recordings.ts [NAME...] [--out DIR]
+// npm run recordings -- [NAME...] [--out DIR]
 // The name `demo` takes about 12 minutes and needs an idle machine. Its unedited run stays in .cache/demo.
 
 const root = join(import.meta.dirname, '../..');

@@ -9,7 +9,7 @@ export type ProcessMark = {
   readonly leaseClock?: LeaseClock | undefined;
 };
 
-/** The time in the id of a lease that the member granted at `at`. See `history/restart-evidence.ts`. */
+/** The time in the id of a lease that the member granted at `at`. See `history/episodes/restart-evidence.ts`. */
 export type LeaseClock = { readonly ms: number; readonly at: number };
 
 /** The value of the key that serializes maintenance actions. A prepared lock also marks its member's process. */
