@@ -72,7 +72,7 @@ async function listConfigKeys(config: string, path: readonly string[]): Promise<
   const { stderr } = await runProgram(['check', '--config', config]);
   const [, known] = /(?:known|valid values) are (.*?)(?: \(see .*)?$/m.exec(stderr) ?? [];
   if (known === undefined) throw new Error(`no keys are named for ${path.join('.')}: ${stderr}`);
-  const inside = path.length === 0 ? sections : path.length === 1 ? (nestedSections[path[0] ?? ''] ?? []) : [];
+  const inside = path.length === 0 ? sections : (nestedSections[path.join('.')] ?? []);
   const keys = known.split(', ');
   const groups = keys.filter((key) => inside.includes(key));
   const found: Record<string, Contract> = { keys: keys.filter((key) => !groups.includes(key)) };

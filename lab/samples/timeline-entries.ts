@@ -8,7 +8,7 @@ export function withTimeline(view: ClusterView): ClusterView {
     const text = [event.subjectName, event.text].filter(Boolean).join(' ');
     return {
       id: String(index),
-      kind: event.kind === 'MARK' ? 'mark' : event.kind === 'INFO' ? 'note' : 'incident',
+      kind: toEntryKind(event.kind),
       at: event.at,
       endedAt: alert ? undefined : event.at,
       severity: alert?.severity ?? 'info',
@@ -19,4 +19,9 @@ export function withTimeline(view: ClusterView): ClusterView {
     };
   });
   return { timeline, ...view };
+}
+
+function toEntryKind(kind: string): 'mark' | 'note' | 'incident' {
+  if (kind === 'MARK') return 'mark';
+  return kind === 'INFO' ? 'note' : 'incident';
 }

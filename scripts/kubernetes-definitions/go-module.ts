@@ -65,7 +65,7 @@ function* readPackageMessages(
     const lines = body.matchAll(/^\s*(?:(optional|repeated) (\S+)|map<string, (\S+)>) \w+ = (\d+)/gm);
     const fields = [...lines].map(([, label, type, typeInMap, number]): GoField => {
       const { isPointer, ...json } = parseStructField(struct, Number(number));
-      const shape = label === undefined ? '{}' : label === 'repeated' ? '[]' : isPointer ? '*' : '';
+      const shape = formatShape(label, isPointer);
       return { number: Number(number), type: qualifyName(type ?? typeInMap ?? ''), shape, ...json };
     });
     const isKind = /\bTypeMeta\s+`/.test(struct) && fields.some(({ type }) => type === 'meta.ObjectMeta');
@@ -92,6 +92,12 @@ function parseStructField(
   const line = new RegExp(`^(.*)\`(.*protobuf:"\\w+,${number},.*)\``, 'm');
   const [, declaration = '', tags = ''] = line.exec(struct) ?? [];
   const [name, ...options] = /\bjson:"(.*?)"/.exec(tags)?.[1]?.split(',') ?? [];
-  const omits = options.includes('omitzero') ? 'zero' : options.includes('omitempty') ? 'empty' : 'nothing';
+  const omits = (['zero', 'empty'] as const).find((kind) => options.includes(`omit${kind}`)) ?? 'nothing';
   return { name, omits, isPointer: /\s\*/.test(declaration) };
+}
+
+function formatShape(label: string | undefined, isPointer: boolean | undefined) {
+  if (label === undefined) return '{}';
+  if (label === 'repeated') return '[]';
+  return isPointer ? '*' : '';
 }

@@ -95,7 +95,7 @@ function formatField(message: string, { number, name, type, shape, omits }: GoFi
     number,
     isList ? '=' : name || '...',
     shape + (type.startsWith(packagePrefix) ? type.slice(packagePrefix.length - 1) : type),
-    ...(isRemoved || omits === 'zero' ? ['omitzero'] : isShown ? ['shown'] : []),
+    ...listOmitOptions(isRemoved || omits === 'zero', Boolean(isShown)),
     ...(isImpliedByShape ? [] : [formatMinorRange(alwaysEncodedIn)]),
   ].join(' ');
 }
@@ -105,4 +105,9 @@ function formatMinorRange(minors: readonly number[]): string {
   const [first = 0, last = 0] = [minors.at(-1), minors[0]];
   if (minors.length > 0 && last - first + 1 !== minors.length) throw new Error(`releases with a gap: ${minors}`);
   return `${first}-${last}`;
+}
+
+function listOmitOptions(omitsZero: boolean, isShown: boolean): readonly string[] {
+  if (omitsZero) return ['omitzero'];
+  return isShown ? ['shown'] : [];
 }

@@ -49,7 +49,7 @@ function toMemberHealth(
   return {
     id,
     label,
-    health: problems.length === 0 ? 'healthy' : isOnlyDenied ? 'unknown' : 'unhealthy',
+    health: decideHealth(problems.length, isOnlyDenied),
     problem: problems.join('; ') || undefined,
     seconds: read.value,
     status,
@@ -79,4 +79,9 @@ export async function identifyMembers(connection: Connection): Promise<ChosenMem
       return `${endpoint} belongs to another cluster (${from.clusterId}, the first one is ${clusterId})`;
     }),
   };
+}
+
+function decideHealth(problems: number, isOnlyDenied: boolean): 'healthy' | 'unknown' | 'unhealthy' {
+  if (problems === 0) return 'healthy';
+  return isOnlyDenied ? 'unknown' : 'unhealthy';
 }

@@ -164,7 +164,7 @@ function conclude(evidence: ClientEvidence, { view, location, log }: HostContext
   const isSlowNow = unusual.some(({ last }) => isNearLogEnd(last, end));
   const missing = summarizeLogGaps(read);
   return {
-    verdict: isSlowNow ? 'warning' : read.lines === 0 || missing !== undefined ? 'unknown' : 'ok',
+    verdict: decideVerdict(isSlowNow, read.lines > 0 && missing === undefined),
     summary: [
       (connections !== undefined || log.files === undefined) && describeConnections(connections, byName.size, location),
       summarizeRejections(rejections, view),
@@ -254,4 +254,9 @@ function describeResource([name, slow]: readonly [string, SlowRequests]): string
   const from = longest === undefined ? '' : ` from ${longest.key}${keys}`;
   const returned = name === loginResource ? '' : `${formatBytes(bytes)} returned in total, `;
   return `${name}: ${count} slow, longest ${formatSeconds(longestSeconds)}${from}; ${returned}mostly ${mostly}`;
+}
+
+function decideVerdict(isSlowNow: boolean, hasEvidence: boolean): 'warning' | 'ok' | 'unknown' {
+  if (isSlowNow) return 'warning';
+  return hasEvidence ? 'ok' : 'unknown';
 }

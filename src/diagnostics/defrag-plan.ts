@@ -23,7 +23,7 @@ function conclude(plan: DefragPlan): Conclusion<DefragPlan> {
   const freedBytes = sumBy(steps, (step) => step.returnsBytes);
   const hasMembers = steps.length + skipped.length > 0;
   return {
-    verdict: !hasMembers ? 'unknown' : steps.length > 0 || warnings.length > 0 ? 'warning' : 'ok',
+    verdict: decideVerdict(hasMembers, steps.length > 0 || warnings.length > 0),
     summary:
       steps.length > 0
         ? `${steps.length} of ${steps.length + skipped.length} members would benefit, freeing ${formatBytes(freedBytes)}`
@@ -59,4 +59,9 @@ function conclude(plan: DefragPlan): Conclusion<DefragPlan> {
     ],
     data: plan,
   };
+}
+
+function decideVerdict(hasMembers: boolean, needsAttention: boolean): 'unknown' | 'warning' | 'ok' {
+  if (!hasMembers) return 'unknown';
+  return needsAttention ? 'warning' : 'ok';
 }

@@ -174,7 +174,7 @@ const toWriterTable = (
     isEtcd && name !== 'etcd' ? `${name} (etcd)` : name,
     String(pid),
     formatRate(bytes),
-    onSameDisk === undefined ? '?' : onSameDisk ? 'yes' : 'no',
+    formatAnswer(onSameDisk),
     file ?? '',
   ]),
 });
@@ -222,4 +222,9 @@ function adviseOnSlowDisk(competitor: DiskWriter | undefined, deviceLevel: Level
   return isBreached(deviceLevel)
     ? 'No other process writes much, so the disk itself is slow or is a shared virtual disk. Give etcd a local SSD.'
     : "No other process writes much. Check the I/O and CPU limits of etcd's cgroup, and the load of the host.";
+}
+
+function formatAnswer(answer: boolean | undefined): string {
+  if (answer === undefined) return '?';
+  return answer ? 'yes' : 'no';
 }

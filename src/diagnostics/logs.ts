@@ -312,7 +312,8 @@ function isRunning({ id }: MemberEvidence, view: ClusterView | undefined, { log,
 
 function isServing({ id }: MemberEvidence, view: ClusterView | undefined, { log }: HostInput): boolean {
   const member = view?.members.find((other) => other.id === id);
-  const candidates = member ? [member] : log.files === undefined ? (view?.members ?? []) : [];
+  const polled = log.files === undefined ? (view?.members ?? []) : [];
+  const candidates = member ? [member] : polled;
   return candidates.length > 0 && candidates.every(({ sample }) => sample.status !== undefined);
 }
 

@@ -141,8 +141,10 @@ export const initialState: UiState = {
 const canNestPrompt = (overlay: OverlayState): overlay is LogOverlay | MetricsOverlay =>
   overlay.kind === 'log' || overlay.kind === 'metrics';
 
-export const getOpenPrompt = ({ overlay }: UiState): PromptState | undefined =>
-  overlay.kind === 'prompt' ? overlay : canNestPrompt(overlay) ? overlay.prompt : undefined;
+export function getOpenPrompt({ overlay }: UiState): PromptState | undefined {
+  if (overlay.kind === 'prompt') return overlay;
+  return canNestPrompt(overlay) ? overlay.prompt : undefined;
+}
 
 export const withPrompt = (state: UiState, prompt: PromptState | undefined): UiState => ({
   ...state,

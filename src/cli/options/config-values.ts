@@ -118,7 +118,7 @@ function convertScalar(text: string, schema: unknown): unknown {
   if (type instanceof z.ZodNumber) return parseFiniteNumber(text) ?? text;
   if (type instanceof z.ZodBoolean || (type instanceof z.ZodLiteral && type.values.has(false)))
     return parseBoolean(text) ?? text;
-  const choices = type instanceof z.ZodEnum ? type.options : type instanceof z.ZodLiteral ? [...type.values] : [];
+  const choices = listChoices(type);
   return matchChoice(text, choices.map(String)) ?? text;
 }
 
@@ -180,4 +180,9 @@ const nestEntry = (entry: YamlEntry, key: string, rest: readonly string[]): Yaml
 function negateNode(node: YamlNode): YamlNode {
   const isOn = 'text' in node ? parseBoolean(node.text.trim()) : undefined;
   return isOn === undefined ? node : { text: String(!isOn) };
+}
+
+function listChoices(type: unknown): readonly unknown[] {
+  if (type instanceof z.ZodEnum) return type.options;
+  return type instanceof z.ZodLiteral ? [...type.values] : [];
 }

@@ -117,7 +117,8 @@ export function parseYamlTree(text: string, file: string): YamlNode | undefined 
 }
 
 function getStartOffset(event: Event): number {
-  const offset = 'valueStart' in event ? event.valueStart : 'start' in event ? event.start : -1;
+  const start = 'start' in event ? event.start : -1;
+  const offset = 'valueStart' in event ? event.valueStart : start;
   return offset < 0 && 'anchorStart' in event ? event.anchorStart : offset;
 }
 

@@ -77,8 +77,10 @@ function isDifferent({ name, configured = '', running = '' }: SettingDifference)
 }
 
 function hideSecrets({ name, file, configured, running, overriddenBy }: SettingDifference): SettingDifference {
-  const show = (value: string | undefined, placeholder: string) =>
-    value ? (canShowSetting(name, value) ? shorten(value) : placeholder) : undefined;
+  const show = (value: string | undefined, placeholder: string) => {
+    if (!value) return undefined;
+    return canShowSetting(name, value) ? shorten(value) : placeholder;
+  };
   return {
     name: shorten(name),
     file: shorten(file),

@@ -85,7 +85,7 @@ function createClusterNodes(addWrites: AddWrites, { controlPlane, followsPods }:
       at,
       nodes: new Set(nodes.flatMap(({ name }) => name ?? [])),
       cordoned: new Map(cordoned),
-      wal: isFollowed ? (isWalCaughtUp(sample) ? 'complete' : 'behind') : 'incomplete',
+      wal: isFollowed ? decideWalCoverage(sample) : 'incomplete',
       ...(cordoned.length > 0 ? pickPodSource(sample, readers, last) : { read: undefined }),
     });
   };
@@ -140,3 +140,5 @@ function pickPodSource(sample: ClusterSample, readers: NodeReaders, { nodes, fro
   const read = reader && guardReader(reader, sample.clusterId, minRevision);
   return { read, rttSeconds: status?.rttSeconds, trouble: findEtcdTrouble(sample) };
 }
+
+const decideWalCoverage = (sample: ClusterSample) => (isWalCaughtUp(sample) ? 'complete' : 'behind');

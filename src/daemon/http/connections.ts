@@ -40,8 +40,8 @@ export function limitConnections({ transport, http, limits, traffic }: Connectio
   const tryAdmit = (address: string): boolean => {
     const conns = [...active.values()];
     const sameIp = conns.filter((conn) => conn.address === address);
-    const evictable =
-      sameIp.length >= limits.connectionsPerAddress ? sameIp : conns.length >= limits.connections ? conns : [];
+    const overTotal = conns.length >= limits.connections ? conns : [];
+    const evictable = sameIp.length >= limits.connectionsPerAddress ? sameIp : overTotal;
     if (evictable.length === 0) return true;
     traffic.countRejection('connections');
     const idle = evictable.find(({ inFlight }) => inFlight === 0);

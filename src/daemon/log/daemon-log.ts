@@ -162,10 +162,14 @@ function toFields({ at, level, msg, fields }: DaemonLogEntry): Record<string, Fi
   const line: Record<string, FieldValue> = { time: formatIsoTime(at), level, msg };
   for (const [key, value] of Object.entries(fields)) {
     if (value === undefined) continue;
-    line[key] =
-      typeof value === 'string' ? clean(value) : typeof value === 'number' && !Number.isFinite(value) ? null : value;
+    line[key] = toJsonValue(value);
   }
   return line;
 }
 
 const quoteIfNeeded = (text: string): string => (/^[^\s"=]+$/.test(text) ? text : JSON.stringify(text));
+
+function toJsonValue<T>(value: T): T | string | null {
+  if (typeof value === 'string') return clean(value);
+  return typeof value === 'number' && !Number.isFinite(value) ? null : value;
+}

@@ -92,9 +92,7 @@ export function concludeFsync(
       note,
       member === undefined
         ? "etcd's own latency is unknown: its member is unreachable, or its WAL cannot be read."
-        : etcdP99 === undefined
-          ? `${member.label} wrote nothing in the previous ${view?.windowSeconds} s. Use a longer --window to see its own p99.`
-          : `The p99 of ${member.label} covers the ${view?.windowSeconds} s before the probe.`,
+        : describeWindow(member.label, etcdP99, view?.windowSeconds),
       level !== 'ok' && 'etcdoc diagnose disk shows other writers to this disk.',
     ],
     data: {
@@ -106,4 +104,9 @@ export function concludeFsync(
       etcdP99Seconds: etcdP99 ?? null,
     },
   };
+}
+
+function describeWindow(label: string, p99: number | undefined, seconds: number | undefined): string {
+  if (p99 !== undefined) return `The p99 of ${label} covers the ${seconds} s before the probe.`;
+  return `${label} wrote nothing in the previous ${seconds} s. Use a longer --window to see its own p99.`;
 }

@@ -80,7 +80,7 @@ function inspectOpenFiles(
   const file = files.find(({ mount }) => shared.has(mount))?.path;
   return {
     isEtcd: name === 'etcd' || files.some(({ path }) => /\/member\/(?:wal|snap)\/[^/]+$/.test(path)),
-    onSameDisk: file !== undefined ? true : files.length === 0 ? undefined : false,
+    onSameDisk: files.length === 0 ? undefined : file !== undefined,
     file,
   };
 }

@@ -153,16 +153,15 @@ export function describeObject(stored: StoredKey, showValue: boolean): ObjectDes
   const annotations = redactAnnotations(metadata?.annotations, { isSecret, showValue });
   // kube-apiserver does not store resourceVersion, but derives it from the mod revision.
   const resourceVersion = metadata?.resourceVersion ?? common.modRevision;
+  const describeBody = () => {
+    if (isSecret) return { bodyNotShown: 'it is a Secret' };
+    if (canHoldSecrets(envelope, value, parsedKey?.kubernetes ?? true)) return unreadable;
+    return showValue ? describeContent(envelope, value) : { bodyNotShown: 'use --show-value to see it' };
+  };
   return {
     ...common,
     ...(metadata && { metadata: { ...metadata, resourceVersion, annotations } }),
-    ...(isSecret
-      ? { bodyNotShown: 'it is a Secret' }
-      : canHoldSecrets(envelope, value, parsedKey?.kubernetes ?? true)
-        ? unreadable
-        : showValue
-          ? describeContent(envelope, value)
-          : { bodyNotShown: 'use --show-value to see it' }),
+    ...describeBody(),
   };
 }
 

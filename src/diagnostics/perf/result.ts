@@ -58,7 +58,7 @@ export function concludePerf(evidence: PerfEvidence): Conclusion<PerfData> {
   const bottleneck = passes ? undefined : findBottleneck(during, clientCores);
   const measured = `${formatCount(Math.round(perSecond))} of ${formatCount(target)} writes/s, p50 ${orDash(p50, formatSeconds)}, p99 ${orDash(p99, formatSeconds)}`;
   return {
-    verdict: passes ? (cleanupError === undefined ? 'ok' : 'warning') : 'critical',
+    verdict: decideVerdict(passes, cleanupError === undefined),
     summary: `${passes ? 'PASS' : 'FAIL'} for load ${size}: ${[measured, ...failures].join('; ')}`,
     table: {
       columns: ['MEMBER', 'FSYNC P99', 'COMMIT P99', 'PEER RTT', 'CPU CORES'],
@@ -154,3 +154,8 @@ export function findBottleneck(during: ClusterView, clientCores: number): Bottle
 }
 
 const getCores = ({ readings }: ClusterView['members'][number]) => readings.cpuCores.value ?? 0;
+
+function decideVerdict(passes: boolean, isCleanedUp: boolean): 'critical' | 'ok' | 'warning' {
+  if (!passes) return 'critical';
+  return isCleanedUp ? 'ok' : 'warning';
+}

@@ -282,7 +282,8 @@ export function toExitReport(line: LogLine, kind: LogKind | undefined): ExitRepo
     return { source: 'etcd', role: 'logged', at, kind: stopped, text: 'received a signal to stop', signal };
   }
   if (level !== 'fatal' && !fatalWarning.test(message)) return undefined;
-  const role = level !== 'fatal' ? 'warned' : /^(?:panic|fatal error): /.test(message) ? 'printed' : 'logged';
+  const fatalRole = /^(?:panic|fatal error): /.test(message) ? 'printed' : 'logged';
+  const role = level === 'fatal' ? fatalRole : 'warned';
   const copy = structuredClone(line);
   return {
     source: 'etcd',

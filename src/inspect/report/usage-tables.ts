@@ -12,9 +12,9 @@ export type TableDetail = { readonly verbose: boolean; readonly brief?: boolean 
 export function formatDatabaseUsage(database: DatabaseSummary, { verbose, brief = false }: TableDetail): string {
   const { places, mostRevised, largest, faults } = database;
   if (places.length === 0) return faults.count === 0 ? '\nIt contains no keys.\n' : '\nNo keys can be read.\n';
-  const maxKeys = verbose ? 10 : brief ? 0 : 5;
+  const { maxKeys, maxRows } = pickLimits(verbose, brief);
   return [
-    formatUsageTable(places, byResource, verbose ? Number.POSITIVE_INFINITY : brief ? 6 : 10),
+    formatUsageTable(places, byResource, maxRows),
     verbose && places.some(({ namespace }) => namespace !== undefined) ? formatUsageTable(places, byNamespace) : '',
     formatKeyTable('REVISIONS', 'MOST OFTEN WRITTEN', mostRevised.slice(0, maxKeys), formatInteger, verbose),
     formatKeyTable('SIZE', 'LARGEST', largest.slice(0, maxKeys), formatBytes, verbose),
@@ -121,4 +121,9 @@ function formatSpanTable(spans: readonly WalSpan[]): string {
     mostly === undefined ? '-' : `${mostly.resource}${mostly.writer === undefined ? '' : ` by ${mostly.writer}`}`,
   ]);
   return formatAlignedTable({ columns: ['FROM (UTC)', 'ENTRIES', 'SIZE', 'TOP RESOURCE'], rows, shrinkColumn: 3 });
+}
+
+function pickLimits(verbose: boolean | undefined, brief: boolean | undefined) {
+  if (verbose) return { maxKeys: 10, maxRows: Number.POSITIVE_INFINITY };
+  return brief ? { maxKeys: 0, maxRows: 6 } : { maxKeys: 5, maxRows: 10 };
 }

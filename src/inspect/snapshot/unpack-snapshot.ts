@@ -224,7 +224,8 @@ async function streamDatabase(
     { offset: from, bytes: buffer.subarray(0, filled) },
   ];
   const bolt = readBoltFile(parts, getDatabaseBytes(fileBytes));
-  const checksum = hasChecksum(fileBytes) ? (verifier.verify().isValid ? 'right' : 'wrong') : 'none';
+  const verify = () => (verifier.verify().isValid ? 'right' : 'wrong');
+  const checksum = hasChecksum(fileBytes) ? verify() : 'none';
   return bolt && { outline: { fileBytes, neededBytes, pageBytes, checksum, metas: bolt.metas }, bolt, isInMemory };
 }
 

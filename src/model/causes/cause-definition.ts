@@ -132,3 +132,15 @@ export const listAllowedSteps = ({ steps, confidence }: PossibleCause): readonly
     if (allowed === undefined) return [];
     return isDetail(step) ? { detail: allowed } : allowed;
   });
+
+/** A guess has low confidence whatever supports it. Otherwise, a second kind of evidence makes it high. */
+export function rateConfidence({
+  isGuess,
+  isConfirmed,
+}: {
+  readonly isGuess: boolean;
+  readonly isConfirmed: boolean;
+}): PossibleCause['confidence'] {
+  if (isGuess) return 'low';
+  return isConfirmed ? 'high' : 'medium';
+}

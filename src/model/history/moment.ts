@@ -104,7 +104,8 @@ export class Moment {
       const middle = probe >= low && probe < high ? probe : (low + high) >> 1;
       if ((moments[middle - first]?.mono ?? from) >= from) high = middle;
       else low = middle + 1;
-      probe = Math.abs(middle - guess) > 1 ? -1 : high === middle ? middle - 1 : low;
+      const neighbor = high === middle ? middle - 1 : low;
+      probe = Math.abs(middle - guess) > 1 ? -1 : neighbor;
     }
     return this.earlier(low) ?? this;
   }

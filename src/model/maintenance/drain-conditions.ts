@@ -123,7 +123,7 @@ function conclude({ facts }: DrainContext, { id, group }: Row, results: readonly
   return {
     id,
     group,
-    status: isProven ? 'proven' : statuses.includes('refused') ? 'refused' : 'not-checked',
+    status: isProven ? 'proven' : (statuses.find((status) => status === 'refused') ?? 'not-checked'),
     results,
     blockers: refusals.filter((refusal) => !isIgnored(refusal)),
     ignored: refusals.filter(isIgnored),

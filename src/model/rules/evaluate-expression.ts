@@ -31,9 +31,10 @@ export function evaluateExpression(expression: Expression, store: SeriesStore, a
       return computeQuantiles(expression.q, evaluate(expression.operand));
     case 'compare': {
       const matches = comparisons[expression.op];
-      return combine(evaluate(expression.left), evaluateSide(expression.right), (left, right) =>
-        expression.bool ? Number(matches(left, right)) : matches(left, right) ? left : undefined,
-      );
+      return combine(evaluate(expression.left), evaluateSide(expression.right), (left, right) => {
+        if (expression.bool) return Number(matches(left, right));
+        return matches(left, right) ? left : undefined;
+      });
     }
     case 'calculate':
       return combine(evaluate(expression.left), evaluateSide(expression.right), operators[expression.op]);

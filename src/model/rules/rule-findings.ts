@@ -1,6 +1,6 @@
 import { formatDuration, formatValue } from '../../util/format.ts';
 import { describeMissingHistory } from '../checks/check.ts';
-import { compareSeverity } from '../core/severity.ts';
+import { compareSeverity, type Severity } from '../core/severity.ts';
 import { getUniqueLabel } from '../sample/access.ts';
 import type { Labels } from '../sample/metric-set.ts';
 import type { ClusterSample } from '../sample/sample.ts';
@@ -79,7 +79,7 @@ function toFinding(set: RuleSet, { rule, labels, value, activeAt, state }: RuleA
   const threshold = getThreshold(rule.expr);
   return {
     check: rule.check,
-    severity: state === 'pending' ? 'info' : rule.severity === 'critical' ? 'critical' : 'warning',
+    severity: state === 'pending' ? 'info' : toSeverity(rule.severity),
     subjectType: member ? 'member' : 'cluster',
     subject: member?.id ?? 'cluster',
     subjectName: member ? getUniqueLabel(sample.members, member) : 'cluster',
@@ -129,3 +129,6 @@ function findUnmeasured(rule: Rule, seconds: number, hasSeries: (name: string) =
   const secondsLeft = Math.max(...lookbacks.values()) - lookbackSeconds + rule.forSeconds - seconds;
   return secondsLeft > 0 ? [{ ...base, text: `${rule.alert}: ${describeMissingHistory(secondsLeft).text}` }] : [];
 }
+
+/** A firing rule is at least a warning. */
+const toSeverity = (label: string | undefined): Severity => (label === 'critical' ? 'critical' : 'warning');

@@ -26,7 +26,8 @@ export function compareVersions(a: string, b: string): number {
     const difference = (left[i] ?? 0) - (right[i] ?? 0);
     if (difference !== 0) return difference;
   }
-  return a < b ? -1 : a > b ? 1 : 0;
+  if (a < b) return -1;
+  return a > b ? 1 : 0;
 }
 
 /** Returns undefined if the major versions differ or either version is invalid. */

@@ -250,16 +250,19 @@ function describeRecovered(downtime: Downtime, { subject, opening }: Subject, wr
   const version = findLastStart(episodes)?.versions?.[1];
   const isRestart = hasRestarted(downtime);
   const state = `${plural(names.size, 'was', 'were')} ${nameState(episodes)}`;
-  const times = names.size > 1 ? 1 : isRestart ? sumBy(episodes, ({ restarts }) => restarts.length) : count;
+  const occurrences = isRestart ? sumBy(episodes, ({ restarts }) => restarts.length) : count;
+  const times = names.size > 1 ? 1 : occurrences;
   const predicate = `${isRestart ? 'restarted' : state}${times > 1 ? ` ${formatRestartCount(times)} times` : ''}`;
   const short = `${subject} ${predicate}`;
-  const manner = names.size === 1 ? '' : count > 1 ? ' one by one' : ' at once';
+  const order = count > 1 ? ' one by one' : ' at once';
+  const manner = names.size === 1 ? '' : order;
   const duration =
     maxSeconds > 0 &&
     times <= count &&
-    `${isRestart ? 'down' : 'lasted'} ${downtime.preexisting ? 'at least ' : count > 1 ? 'up to ' : ''}${formatWholeSeconds(maxSeconds)}`;
+    `${isRestart ? 'down' : 'lasted'} ${formatBound(downtime.preexisting, count)}${formatWholeSeconds(maxSeconds)}`;
   const length = `for ${qualifyDuration(formatWholeSeconds(maxSeconds), downtime.preexisting)}, until`;
-  const ending = times > 1 ? ', last' : isRestart ? '' : ` ${length}`;
+  const singleEnding = isRestart ? '' : ` ${length}`;
+  const ending = times > 1 ? ', last' : singleEnding;
   // The recap is dated at the end of the entry, which can be a later absence without a restart.
   const last = episodes.slice(-1).filter(({ outcome }) => isRestart && names.size === 1 && outcome !== 'restarted');
   const recap = { text: `${opening} ${predicate}${last.length > 0 ? `, and was ${nameState(last)} until` : ending}` };
@@ -270,4 +273,9 @@ function nameState(episodes: readonly NamedEpisode[]): string {
   if (episodes.some(wasGone)) return 'down';
   if (episodes.some(isUnreached) || episodes.length === 0) return 'unresponsive';
   return episodes.some(({ kind }) => kind === 'isolated') ? 'without a leader' : 'cut off';
+}
+
+function formatBound(isPreexisting: boolean | undefined, episodes: number): string {
+  if (isPreexisting) return 'at least ';
+  return episodes > 1 ? 'up to ' : '';
 }

@@ -95,7 +95,8 @@ export function createIncidentTracker(entries: EntryStore, maintenances: Mainten
     if (!cause && isOngoing && causes.some((other) => getTopic(other) === before.entry.topic)) return;
     // Info alerts never open an entry.
     const isInfo = alert.finding.severity === 'info';
-    const entry = typeof target !== 'string' ? target : isInfo ? open.get(target) : getOrOpen(target, at);
+    const findTopic = (topic: string) => (isInfo ? open.get(topic) : getOrOpen(topic, at));
+    const entry = typeof target === 'string' ? findTopic(target) : target;
     if (entry && entry !== before?.entry) moveAlert(alert, cause, entry, at);
   }
 

@@ -202,8 +202,10 @@ function describeLoadEntry(load: Load): EntryLabel {
 
 /** The short and the full title of each kind. */
 const titles: Readonly<Record<Load['kind'], (load: Load) => readonly [short: string, full?: string]>> = {
-  drain: ({ names, peak, entry }) =>
-    formatNodeTitles(names, peak === undefined ? 'cordoned' : entry.endedAt === undefined ? 'draining' : 'drained'),
+  drain: ({ names, peak, entry }) => {
+    if (peak === undefined) return formatNodeTitles(names, 'cordoned');
+    return formatNodeTitles(names, entry.endedAt === undefined ? 'draining' : 'drained');
+  },
   uncordon: ({ names }) => formatNodeTitles(names, 'uncordoned'),
   rollout: ({ names, writer, entry }) => {
     const listed = names.has(otherNamespaces) ? `${names.size} or more namespaces` : listOrCount(names, 'namespaces');

@@ -51,10 +51,12 @@ function addGroup(group: PastGroup, past: Past, entries: EntryStore, tick: Timel
   const { episodes, outages, elections } = group;
   const isPlanned = episodes.length === 1 && episodes.every(({ wasCordoned }) => wasCordoned) && !findOutage(group);
   const isIncident = episodes.length + outages.length > 0 || elections.some(({ isFailover }) => isFailover);
-  const kind = isPlanned ? 'maintenance' : isIncident ? 'incident' : 'note';
+  const unplannedKind = isIncident ? 'incident' : 'note';
+  const kind = isPlanned ? 'maintenance' : unplannedKind;
   const entry = entries.open(`past ${downtimeTopic}`, kind, group.from);
   entry.endedAt = group.to;
-  entry.severity = findOutage(group) ? 'critical' : kind === 'incident' ? 'warning' : 'info';
+  if (findOutage(group)) entry.severity = 'critical';
+  else entry.severity = kind === 'incident' ? 'warning' : 'info';
   addEvents(entry, listEvents(group, past, tick));
   const label = isPlanned ? describePlanned(group) : describeGroup(group, entry, past, tick);
   setLabel(entry, label, [...outages, ...episodes, ...elections], past, tick);

@@ -86,9 +86,10 @@ function formatBody({ source, evidence, next, dont }: Problem, hasSteps: boolean
   const why = isMain
     ? takeNew([...context.brief.diagnosis.why, ...evidence], context)
     : takeNew(evidence, { printed: [] });
+  const formatSteps = isMain ? formatRemainingSteps : formatNewSteps;
   return [
     wrapLabeled(why, toLabel('why')),
-    isMain ? formatRemainingSteps(next, context) : hasSteps ? formatNewSteps(next, context) : '',
+    isMain || hasSteps ? formatSteps(next, context) : '',
     wrapLabeled(takeNew([dont], context), toLabel("don't")),
   ].join('');
 }

@@ -151,14 +151,13 @@ function detectManifest(text: string, role: PemRole, printFile: PrintCommand): C
     const [, field = 'a value'] = /([\w.-]+)"?[:=] ?["']?$/.exec(text.slice(Math.max(0, index - 60), index)) ?? [];
     const isKeyValue = Buffer.from(value, 'base64').includes('PRIVATE KEY-----');
     const isCaValue = /(?:^|[-_.])ca(?![a-z])|cacert|authority/i.test(field) || /^ca[A-Z]/.test(field);
-    return { field, position: i + 1, role: isKeyValue ? 'key' : isCaValue ? 'ca' : 'cert' };
+    const certificateRole = isCaValue ? 'ca' : 'cert';
+    return { field, position: i + 1, role: isKeyValue ? 'key' : certificateRole };
   });
   if (values.length === 0 && !isKubeconfig && !isSecret) return undefined;
-  const name = isKubeconfig
-    ? 'a kubeconfig, whose certificates are usually for the API server, not for etcd'
-    : isSecret
-      ? 'a Kubernetes Secret'
-      : 'a text file with base64-encoded PEM values';
+  let name = 'a text file with base64-encoded PEM values';
+  if (isKubeconfig) name = 'a kubeconfig, whose certificates are usually for the API server, not for etcd';
+  else if (isSecret) name = 'a Kubernetes Secret';
   const [first, ...others] = values.filter((value) => value.role === role);
   if (first === undefined) return { name, roles: [] };
   return {

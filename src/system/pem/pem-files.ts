@@ -98,7 +98,9 @@ function readBlocks(file: CredentialFile, role: PemRole): readonly [PemBlock, ..
   const noun = role === 'key' ? 'private key' : 'certificate';
   const remedy = suggestPemRemedy(file, role, format);
   if (format === undefined) {
-    const reason = text.trim() === '' ? ': it is empty' : isText(bytes) ? '' : ': it is not text';
+    let reason = '';
+    if (text.trim() === '') reason = ': it is empty';
+    else if (!isText(bytes)) reason = ': it is not text';
     throw createFileError(file, `contains no PEM ${noun}${reason}`, remedy);
   }
   const problem = format.roles.includes(role) ? `is ${format.name}` : `contains no ${noun}: it is ${format.name}`;
@@ -124,6 +126,11 @@ function createDamageError(file: CredentialFile, block: PemBlock, defect: string
 
 function describeBlock(block: PemBlock): string {
   const { line, lastLine } = block;
-  const noun = isCertificateBlock(block) ? 'certificate' : isKeyBlock(block) ? 'key' : 'block';
+  const noun = nameBlock(block);
   return `the ${noun} in ${lastLine > line ? `lines ${line} to ${lastLine}` : `line ${line}`}`;
+}
+
+function nameBlock(block: PemBlock): string {
+  if (isCertificateBlock(block)) return 'certificate';
+  return isKeyBlock(block) ? 'key' : 'block';
 }

@@ -71,7 +71,8 @@ export function selectHeader(context: PaneContext, facts: FrameFacts): HeaderPro
   const { view, diagnosis, state } = context;
   const { goOn } = diagnosis;
   const { changes } = view.leader;
-  const counterTone = view.isLeaderUnstable ? 'warning' : changes > 0 ? 'plain' : 'dim';
+  const stableTone = changes > 0 ? 'plain' : 'dim';
+  const counterTone = view.isLeaderUnstable ? 'warning' : stableTone;
   return {
     area: pickArea(context),
     verdict: selectVerdict(context, facts),

@@ -44,8 +44,10 @@ const generalKeys: readonly KeyBinding[] = [
     summary: 'diagnose',
     help: 'list the diagnostics; a letter runs one, and Enter runs the one for the current problem',
     action: { kind: 'diagnostics' },
-    guard: (_, { mode, diagnostics }) =>
-      diagnostics.length > 0 ? undefined : mode === 'replay' ? 'not available in replay' : 'no diagnostic is available',
+    guard: (_, { mode, diagnostics }) => {
+      if (diagnostics.length > 0) return undefined;
+      return mode === 'replay' ? 'not available in replay' : 'no diagnostic is available';
+    },
   },
   {
     keys: ['X'],

@@ -134,15 +134,19 @@ function formatDatabase({ readings: { dbSizeBytes, quotaBytes, quotaUsedRatio } 
   return `${size} / ${formatBytes(quotaBytes.value)} ${used.padStart(5 - getSeverityMarker(quotaUsedRatio.level).length)}`;
 }
 
-const pickTone = ({ level, value }: Reading): Tone =>
-  isBreached(level) ? level : value === undefined ? 'dim' : 'plain';
+function pickTone({ level, value }: Reading): Tone {
+  if (isBreached(level)) return level;
+  return value === undefined ? 'dim' : 'plain';
+}
 
 export function drawRole({ role, health }: MemberView, columns: number): Span {
   if (health === 'NOLEADER') return clippedSpan('no leader', columns, 'critical');
   if (health === 'DIVERGED') return clippedSpan('diverged', columns, 'critical');
   if (health === 'STALLED') return clippedSpan('stalled', columns, 'critical');
-  return clippedSpan(roleLabels[role], columns, role === 'leader' ? 'accent' : role === 'unknown' ? 'dim' : 'plain');
+  return clippedSpan(roleLabels[role], columns, roleTones[role] ?? 'plain');
 }
+
+const roleTones: Readonly<Partial<Record<MemberRole, Tone>>> = { leader: 'accent', unknown: 'dim' };
 
 const roleLabels: Readonly<Record<MemberRole, string>> = {
   leader: 'leader',

@@ -68,8 +68,11 @@ const gap = 2;
 const drainWeight = 89;
 
 /** The sparklines shrink to make room for a column, but only as far as its weight justifies. */
-const getMinSpark = (weight: number): number =>
-  weight >= drainWeight ? 7 : weight >= 85 ? 10 : weight >= 60 ? 13 : 24;
+function getMinSpark(weight: number): number {
+  if (weight >= drainWeight) return 7;
+  if (weight >= 85) return 10;
+  return weight >= 60 ? 13 : 24;
+}
 
 /** Both sparklines are always shown. The other columns follow by weight, after those that the user switched on. */
 export function fitTableShape(

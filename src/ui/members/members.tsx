@@ -139,7 +139,8 @@ export function buildTableColumns(context: PaneContext, shape: TableShape, hidde
     ...leftAligned('step', 'STEP', shape.hasStep ? stepColumns : 0, shape.role > 0 ? 1 : 2),
     ...shape.columns.flatMap((column): TableColumn[] => {
       const { column: sorted, inverted } = context.state.sort;
-      const order = column.key !== sorted ? '' : inverted ? '^' : 'v';
+      const arrow = inverted ? '^' : 'v';
+      const order = column.key === sorted ? arrow : '';
       const isSpark = hasSparkline(column);
       const head = isSpark ? formatSparkHead(context, column, shape.spark, order) : order + formatValueHead(column);
       const spans = [span(head, order ? 'accent' : 'dim')];
@@ -198,7 +199,8 @@ function drawName(
   const isPlanned = isRebooting(view, member);
   // Without a role column, the name's color marks the leader.
   const defaultTone = role === 0 && member.role === 'leader' ? 'accent' : 'plain';
-  const tone = isPlanned ? 'bold' : isBreached(member.level) ? member.level : defaultTone;
+  const levelTone = isBreached(member.level) ? member.level : defaultTone;
+  const tone = isPlanned ? 'bold' : levelTone;
   const label = shortenLabel(sanitize(member.label, display), columns);
   return [
     drawMemberMarker(view, member, display),
@@ -209,7 +211,7 @@ function drawName(
 function drawNote({ display }: PaneContext, { ageSeconds, level }: MemberView, problem: string, columns: number): Line {
   const text = `  ${sanitize(problem, display)}`;
   const timed = ageSeconds ? `${text} for ${formatDuration(Math.round(ageSeconds))}` : text;
-  const tone = level === 'unknown' ? 'dim' : level === 'ok' ? 'plain' : level;
+  const tone = ({ unknown: 'dim', ok: 'plain', warning: 'warning', critical: 'critical' } as const)[level];
   return [clippedSpan(measureWidth(timed) <= columns ? timed : text, columns, tone)];
 }
 

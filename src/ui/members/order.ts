@@ -70,6 +70,8 @@ function sortBy(members: readonly MemberView[], key: SortKey, inverted: boolean)
   return members.toSorted((left, right) => {
     const [a, b] = [key(left), key(right)];
     if (a === undefined || b === undefined) return (a === undefined ? 1 : 0) - (b === undefined ? 1 : 0);
-    return direction * (typeof a === 'number' && typeof b === 'number' ? b - a : a < b ? -1 : a > b ? 1 : 0);
+    if (typeof a === 'number' && typeof b === 'number') return direction * (b - a);
+    if (a < b) return -direction;
+    return a > b ? direction : 0;
   });
 }

@@ -91,6 +91,7 @@ function drawItem(
   tone: Tone = 'plain',
   labelTone: Tone = 'dim',
 ): Line[] {
-  const labelWidth = label === '' ? 0 : label.length <= 2 ? 3 : indent;
+  const columnWidth = label.length <= 2 ? 3 : indent;
+  const labelWidth = label === '' ? 0 : columnWidth;
   return drawText(sanitize(text, display), columns, tone, [span(label.padEnd(labelWidth), labelTone)]);
 }

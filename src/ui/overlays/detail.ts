@@ -191,12 +191,9 @@ function listAccessFields(member: MemberView, { display, now }: PaneContext): Pa
   const status = sample.status
     ? `responded in ${formatValue(sample.status.rttSeconds, 'seconds')}`
     : formatError(statusError, display);
-  const read =
-    linearizable === undefined
-      ? 'not queried'
-      : linearizable.seconds === undefined
-        ? formatError(linearizable.error, display)
-        : formatValue(linearizable.seconds, 'seconds');
+  let read = 'not queried';
+  if (linearizable?.seconds !== undefined) read = formatValue(linearizable.seconds, 'seconds');
+  else if (linearizable !== undefined) read = formatError(linearizable.error, display);
   const age = linearizable === undefined ? '' : `, ${formatElapsed((now - linearizable.at) / 1000)} ago`;
   return [
     ['access', formatAccess(member)],

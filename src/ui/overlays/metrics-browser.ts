@@ -82,7 +82,8 @@ function drawValues({ family, labels }: FamilyRow, pages: MetricPages, members: 
   const { label, query, unit } = getFamilyQuery(family, labels);
   const values = members.map(({ id }) => {
     const { value, unknown } = pages.read(query, id);
-    const text = value === undefined ? (unknown?.reason === 'collecting' ? '...' : '-') : formatValue(value, unit);
+    const placeholder = unknown?.reason === 'collecting' ? '...' : '-';
+    const text = value === undefined ? placeholder : formatValue(value, unit);
     return cell(text, valueWidth, value ? 'plain' : 'dim', 'right');
   });
   return [cell(label, kindWidth, 'dim'), ...values];

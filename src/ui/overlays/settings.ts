@@ -37,9 +37,14 @@ export function drawColumnMenu(props: PaneContext): Line[] {
   const cursor = state.overlay.kind === 'columns' ? state.overlay.cursor : 0;
   const lines = listAllColumns(props.view).map(({ key, header, title, entry }, index) => {
     const isOn = state.columns[key];
-    const box = isOn === undefined ? '[~]' : isOn ? '[x]' : '[ ]';
+    const box = formatCheckbox(isOn);
     const text = `${box} ${fitText(header, 12)} ${fitText(title, 24)} ${sanitize(entry?.help, props.display)}`;
     return drawMenuItem(text, index === cursor, columns);
   });
   return drawPageAtCursor('Columns   [x] on   [ ] off   [~] if there is room', lines, cursor, props);
+}
+
+function formatCheckbox(isOn: boolean | undefined): string {
+  if (isOn === undefined) return '[~]';
+  return isOn ? '[x]' : '[ ]';
 }

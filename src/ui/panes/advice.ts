@@ -100,7 +100,10 @@ function fitAdvice(
 function appendHint(spans: readonly Span[] | undefined, hints: readonly string[], columns: number): Rows {
   if (spans === undefined) return [];
   const comment = spans[2]?.text;
-  const wrap = (hint: string) => (spans[0] === indent ? `  (${hint})` : comment ? `, ${hint}` : `  # ${hint}`);
+  const wrap = (hint: string) => {
+    if (spans[0] === indent) return `  (${hint})`;
+    return comment ? `, ${hint}` : `  # ${hint}`;
+  };
   const text = hints.map(wrap).find((one) => measureSpans(spans) + measureWidth(one) <= columns);
   return [text === undefined ? spans : [...spans, span(text, 'dim')]];
 }

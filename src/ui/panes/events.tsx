@@ -27,7 +27,9 @@ export function selectEvents(context: PaneContext): EventsProps {
   const first = clamp(state.scroll.events ?? 0, 0, listed.length - 1);
   context.onScrolled?.('events', first);
   const filtered = filter === '' ? undefined : `${listed.length} with ${sanitize(filter, display)}`;
-  const variants = filtered ? [filtered] : ongoingOnly ? ['ongoing only; x shows all', 'ongoing only'] : [];
+  const scope = ongoingOnly ? ['ongoing only; x shows all', 'ongoing only'] : [];
+  const variants = filtered ? [filtered] : scope;
+  const noEvents = ongoingOnly ? 'no ongoing events' : 'no events yet';
   const hasTitle = rows > 2;
   return {
     area: pickArea(context),
@@ -35,7 +37,7 @@ export function selectEvents(context: PaneContext): EventsProps {
       ? appendDetails(drawTitle(context, 'events', 'Events'), [{ variants, tone: 'dim' }], columns)
       : undefined,
     events: listed.slice(first, first + rows - Number(hasTitle)).map((entry) => toTimelineItem(entry, context)),
-    emptyText: filtered ? 'nothing matches the filter' : ongoingOnly ? 'no ongoing events' : 'no events yet',
+    emptyText: filtered ? 'nothing matches the filter' : noEvents,
     isFocused: state.focus === 'events',
   };
 }

@@ -65,7 +65,8 @@ function listKeys({ state, host, diagnosis, view, columns }: Frame): readonly Ke
   const available = host.diagnostics.map(({ id }) => id);
   const diagnostic = findBreachDiagnostic(state, view, available)?.id;
   const showsSteps = focus === 'advice' || (focus === 'members' && diagnosis.badge.level !== 'ok' && !selectedId);
-  const enterLabel = showsSteps ? 'all steps' : diagnostic ? `diagnose ${diagnostic}` : 'details';
+  const selectionLabel = diagnostic ? `diagnose ${diagnostic}` : 'details';
+  const enterLabel = showsSteps ? 'all steps' : selectionLabel;
   const escLabel = describeEsc(state, host);
   const isReplay = host.mode === 'replay';
   const isWide = columns >= minWideColumns;

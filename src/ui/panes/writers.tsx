@@ -77,7 +77,7 @@ export function selectWriters(context: PaneContext): WritersProps {
       rate,
       bytes,
       measure: { text: shownSort === 'bytes' ? `${bytes}/min` : rate, fraction: measure(writer) / (highest || 1) },
-      tone: isSelected ? 'selected' : hasStopped(writer) ? 'dim' : 'plain',
+      tone: pickWriterTone(isSelected, hasStopped(writer)),
     };
   });
   const sort = state.zoomed && writers.length > 0 ? shownSort : undefined;
@@ -215,4 +215,9 @@ function drawTable({ area: { columns, display }, sort, writers }: WritersProps):
     return drawCells(name, span(resource, hasNames ? 'plain' : tone), span(share), span(rate), span(bytes));
   });
   return [heads, ...lines];
+}
+
+function pickWriterTone(isSelected: boolean, isStopped: boolean): 'selected' | 'dim' | 'plain' {
+  if (isSelected) return 'selected';
+  return isStopped ? 'dim' : 'plain';
 }

@@ -25,7 +25,8 @@ export function formatWithUnit(value: number | undefined, unit: Unit): string {
   const text = formatBare(value, unit);
   if (unit === 'perSecond' || unit === 'bytesPerSecond') return /\d/.test(text) ? `${text}/s` : text;
   if (!/^-?[\d.]+$/.test(text)) return text;
-  return unit === 'seconds' ? `${text} ms` : unit === 'ratio' || unit === 'cores' ? `${text}%` : text;
+  if (unit === 'seconds') return `${text} ms`;
+  return unit === 'ratio' || unit === 'cores' ? `${text}%` : text;
 }
 
 /** Returns `...` while more history is needed, `none` without a quota, and `-` for any other missing value. */

@@ -83,7 +83,8 @@ function fish(program: Command): string {
     const exception = name === 'diagnose' ? `; and not __fish_prev_arg_in ${idsWithArgument.join(' ')}` : '';
     const flags = options.map((option) => {
       const short = option.short === undefined ? '' : ` -s ${option.short.slice(1)}`;
-      const value = option.required ? (takesPath(option) ? ' -r -F' : ' -x') : '';
+      const completion = takesPath(option) ? ' -r -F' : ' -x';
+      const value = option.required ? completion : '';
       return `${quote(inCommand)}${short} -l ${option.long?.slice(2)}${value} -d ${quote(option.description)}`;
     });
     const positionals = values.length > 0 ? [`${quote(inCommand + exception)} -f -a ${quote(values.join(' '))}`] : [];

@@ -61,7 +61,10 @@ const quantity: MessageCodec = {
 const intOrString: MessageCodec = {
   fields: '1 type int64, 2 number int32, 3 text string',
   expected: 'an integer or a string',
-  decode: ({ type = 0, number = 0, text = '' }) => (type === 0 ? number : type === 1 ? text : undefined),
+  decode: ({ type = 0, number = 0, text = '' }) => {
+    if (type === 0) return number;
+    return type === 1 ? text : undefined;
+  },
   encode: (value) => {
     if (typeof value === 'string') return { type: 1, text: value };
     return Number.isInteger(value) ? { number: value } : undefined;
@@ -72,7 +75,10 @@ const schemaOrList = (item: string): MessageCodec => ({
   fields: `1 schema *.JSONSchemaProps, 2 list []${item}`,
   expected: 'a schema or a list',
   decode: ({ schema, list }) => list ?? schema ?? null,
-  encode: (value) => (Array.isArray(value) ? { list: value } : isRecord(value) ? { schema: value } : undefined),
+  encode: (value) => {
+    if (Array.isArray(value)) return { list: value };
+    return isRecord(value) ? { schema: value } : undefined;
+  },
 });
 
 const schemaOrBool: MessageCodec = {

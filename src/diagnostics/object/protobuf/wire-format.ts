@@ -111,7 +111,7 @@ function encodeUntyped(value: unknown, path: string): WireValue {
 }
 
 export function toWireInteger(input: unknown, bits: 32 | 64, path: string): WireValue {
-  const value = typeof input === 'bigint' ? input : Number.isSafeInteger(input) ? BigInt(Number(input)) : undefined;
+  const value = toBigInt(input);
   if (value === undefined || BigInt.asIntN(bits, value) !== value) return throwExpected(path, `a ${bits}-bit integer`);
   return { wire: WireType.Varint, value };
 }
@@ -127,4 +127,9 @@ export function parseBytesField(value: unknown, path: string): Uint8Array {
   return text.length % 4 === 0 && /^[A-Za-z0-9+/]*={0,2}$/.test(text)
     ? Buffer.from(text, 'base64')
     : throwExpected(path, 'base64');
+}
+
+function toBigInt(input: unknown): bigint | undefined {
+  if (typeof input === 'bigint') return input;
+  return Number.isSafeInteger(input) ? BigInt(Number(input)) : undefined;
 }

@@ -35,7 +35,8 @@ export function createTimeResolver({ changedAt, isLocal }: LogOrigin): TimeResol
   let isYearFromLog = false;
 
   function learnYear({ inner, outer }: LineTimestamps, isLookahead: boolean): void {
-    const dated = inner?.hasYear ? inner : outer?.hasYear ? outer : undefined;
+    const datedOuter = outer?.hasYear ? outer : undefined;
+    const dated = inner?.hasYear ? inner : datedOuter;
     if (dated !== undefined && !(isLookahead && isYearFromLog)) [learned.near, isYearFromLog] = [dated.clockMs, true];
   }
 
@@ -69,8 +70,8 @@ export function createTimeResolver({ changedAt, isLocal }: LogOrigin): TimeResol
   function applyZone(clockMs: number, logOffset: number | undefined, isRelevant: boolean): number {
     const offset = logOffset ?? (isLocal ? getLocalOffset(clockMs) : 0);
     if (isRelevant && !notes.has('zone')) {
-      const basis =
-        logOffset !== undefined ? ', like other lines of the log' : isLocal ? ', the time zone of this host' : '';
+      const hostBasis = isLocal ? ', the time zone of this host' : '';
+      const basis = logOffset === undefined ? hostBasis : ', like other lines of the log';
       notes.set('zone', `Some timestamps have no time zone and are assumed to be ${formatZone(offset)}${basis}.`);
     }
     return clockMs - offset;

@@ -20,7 +20,13 @@ import { getMaxRevision } from '../../view/revision.ts';
 import type { MemberView } from '../../view/view.ts';
 import { describeWriter, findMainWriter, formatWriterShare } from '../../view/writes.ts';
 import { describeWriteTarget, type WriterView } from '../../view/writes-view.ts';
-import { type CauseContext, type CauseDefinition, detail, type PossibleCause } from '../cause-definition.ts';
+import {
+  type CauseContext,
+  type CauseDefinition,
+  detail,
+  type PossibleCause,
+  rateConfidence,
+} from '../cause-definition.ts';
 import { findMaxReading, findRejectedClient, getFindings, suggestClientCheck } from '../evidence.ts';
 import { detectActivity, detectBurst } from './burst.ts';
 import { loadChecks } from './overload.ts';
@@ -194,7 +200,7 @@ export const runawayWriter: CauseDefinition = {
     const showClients = busiest && suggestClientCheck(busiest.member);
     const gateway = explainGatewayWriter(writer);
     return {
-      confidence: hasJumped ? (load.length > 0 ? 'high' : 'medium') : 'low',
+      confidence: rateConfidence({ isGuess: !hasJumped, isConfirmed: load.length > 0 }),
       severity: 'warning',
       headline: writer ? `${describeWriter(writer)}: ${formatWriterShare(writer)}.` : describeWriteRate(runaway, load),
       brief: writer && describeWriter(writer),

@@ -21,6 +21,7 @@ import {
   type CauseDefinition,
   detail,
   downtimeChecks,
+  rateConfidence,
   slowMemberChecks,
 } from '../cause-definition.ts';
 import { getFindings, getPeerConnections } from '../evidence.ts';
@@ -56,7 +57,10 @@ export const memberStarting: CauseDefinition = {
       stopped.length > 0 ? adviseStart(context, stopped) : advisePeerChecks(context, first, targets).filter(isPresent);
     return {
       about: waiting.length === 1 ? first.member : undefined,
-      confidence: isNormalStart ? 'low' : first.peerPort?.members || disconnected.length > 0 ? 'high' : 'medium',
+      confidence: rateConfidence({
+        isGuess: isNormalStart,
+        isConfirmed: first.peerPort?.members !== undefined || disconnected.length > 0,
+      }),
       severity: isNormalStart ? 'info' : undefined,
       headline: formatHeadline(waiting, down, targets),
       ...(isOtherRunning ? describeDegraded(context, waiting) : describeOutage(context, waiting)),

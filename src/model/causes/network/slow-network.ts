@@ -13,6 +13,7 @@ import {
   type CauseContext,
   type CauseDefinition,
   type PossibleCause,
+  rateConfidence,
   slowLeaderChecks,
   slowMemberChecks,
 } from '../cause-definition.ts';
@@ -46,7 +47,7 @@ export const slowNetwork: CauseDefinition = {
     const successor = location.about?.role === 'leader' ? pickHealthySuccessor(context.view) : undefined;
     return {
       ...location,
-      confidence: observations < 2 ? 'low' : observations < 4 || isDiskSlow ? 'medium' : 'high',
+      confidence: rateConfidence({ isGuess: observations < 2, isConfirmed: observations >= 4 && !isDiskSlow }),
       cpuSymptom: 'slow peer round trips',
       affectsClients: isQuorumDistant(context, slow),
       effect: 'Reads and writes work, but every write needs a round trip.',

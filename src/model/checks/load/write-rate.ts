@@ -125,7 +125,8 @@ export const writeLoadCheck: Check = {
     if (rate === undefined) return [];
     const { warning = loadThresholds.warning, critical = Infinity } = context.thresholds;
     if (rate === 0 || rate < Math.min(loadThresholds.info, warning, critical)) return [];
-    const severity = rate >= critical ? 'critical' : rate >= warning ? 'warning' : 'info';
+    const belowCritical = rate >= warning ? 'warning' : 'info';
+    const severity = rate >= critical ? 'critical' : belowCritical;
     const threshold = { critical, warning, info: loadThresholds.info }[severity];
     return {
       severity,

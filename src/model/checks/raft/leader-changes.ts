@@ -1,4 +1,5 @@
 import { formatDuration, formatTimes, plural } from '../../../util/format.ts';
+import type { Severity } from '../../core/severity.ts';
 import { inEtcdArg } from '../../core/step.ts';
 import { findStableSince } from '../../history/past/elections.ts';
 import { countLeaderChanges, leaderChangeThreshold, measureStableSeconds } from '../../view/leadership.ts';
@@ -37,7 +38,7 @@ export const leaderChangesCheck: Check = {
     if (value < Math.max(1, threshold)) return [];
     const stableSeconds = measureStableSeconds(context.moment);
     return {
-      severity: stableSeconds !== undefined ? 'info' : isCritical ? 'critical' : 'warning',
+      severity: decideSeverity(stableSeconds !== undefined, isCritical),
       value,
       threshold,
       unit: 'count',
@@ -89,3 +90,8 @@ export const leaderLostCheck: Check = {
   isInconclusive: isSubjectDown,
   formatCleared: () => 'no longer loses the leader',
 };
+
+function decideSeverity(isStableAgain: boolean, isCritical: boolean): Severity {
+  if (isStableAgain) return 'info';
+  return isCritical ? 'critical' : 'warning';
+}

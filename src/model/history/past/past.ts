@@ -142,7 +142,7 @@ function toEpisode(absence: PastAbsence, previous: PastAbsence | undefined, cont
     lastSeenAt: from,
     wasLeader: elections.some(({ at, fromId }) => fromId === member.id && at > from - marginMs && at < to + marginMs),
     wasCordoned: wasCordonedAt(from, context),
-    outcome: starts.length > 0 ? 'restarted' : kind === 'port-closed' ? 'unconfirmed' : 'same-process',
+    outcome: decideOutcome(starts.length, kind === 'port-closed'),
     exits: starts.map((at, index) => {
       const [endedAt, startedAt] = [index === 0 ? Math.min(from, at) : at, earlierStarts[index]];
       return { endedAt, seconds: startedAt && (endedAt - startedAt) / 1000, evidence: 'files' };
@@ -181,4 +181,9 @@ function listLeaders(
       { at, value: toLeader(toId, term) },
     ];
   });
+}
+
+function decideOutcome(starts: number, wasPortClosed: boolean): 'restarted' | 'unconfirmed' | 'same-process' {
+  if (starts > 0) return 'restarted';
+  return wasPortClosed ? 'unconfirmed' : 'same-process';
 }
