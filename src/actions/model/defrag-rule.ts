@@ -15,7 +15,7 @@ export type DefragRule = { readonly matches: (variables: RuleVariables) => boole
 /** A syntax or type error. `at` is its offset in the rule text. */
 export type RuleProblem = { readonly message: string; readonly at: number };
 
-/** Also bounds the recursion depth of parsing and evaluation. */
+/** A longer rule is rejected. That also bounds the recursion depth of parsing and evaluation. */
 const maxRuleLength = 1000;
 
 const variableNames = Object.keys(toRuleVariables({ sizeBytes: 0, inUseBytes: 0, quotaBytes: 0 }));

@@ -112,7 +112,8 @@ export function listFailedVoters(before: ClusterView | undefined, after: Cluster
   return (after?.members ?? []).flatMap((member) => {
     // Another run can be defragmenting the member by now.
     const counts = healthy.some(({ id }) => id === member.id) && !hasIssue(member, 'defragmenting');
-    return (counts && explainIneligibility(member)) || [];
+    if (!counts) return [];
+    return explainIneligibility(member) ?? [];
   });
 }
 

@@ -115,7 +115,7 @@ const failedBefore =
 
 /** With fewer revisions since the last compaction, that one came after the database was full. */
 const minRegularRevisions = 100;
-/** Longer than the usual intervals of Kubernetes and of etcd's periodic compaction. */
+/** Compaction is overdue after this long, which exceeds the usual intervals of Kubernetes and of etcd. */
 const staleCompactionSeconds = 2 * 3600;
 
 /** `view` is from before the rescue. An interrupted rescue has compacted, so its rerun cannot be certain. */

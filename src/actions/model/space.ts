@@ -109,7 +109,7 @@ export function formatDbSizes(sizeBytes: number | undefined, inUseBytes: number 
   return sizeBytes === undefined ? '' : `${formatBytes(sizeBytes)}${inUse}`;
 }
 
-/** A few writes can change the size in use by this much, especially after a defragmentation. */
+/** Less growth than this gives no rate, because a few writes can cause it, especially after a defragmentation. */
 const minGrowthBytes = 512 * 1024;
 
 /** Describes how fast the data grew between two views, and when it will fill the quota at that rate. */

@@ -171,7 +171,9 @@ function listIgnorable(conditions: readonly CheckedCondition[]): readonly Ignora
 /** Adds "Next start not checked." to every form of an approval, so that no screen width drops it. */
 export function addUnchecked(message: Message, drains: readonly DrainAssessment[]): Message {
   const results = drains.flatMap(({ conditions }) => conditions.flatMap((condition) => condition.results));
-  const subjects = [...new Set(results.flatMap((result) => (result.answer === 'note' && result.brief) || []))];
+  const subjects = [
+    ...new Set(results.flatMap((result) => (result.answer === 'note' && result.brief ? [result.brief] : []))),
+  ];
   if (subjects.length === 0) return message;
   const units = subjects.filter((subject) => subject.endsWith('.service'));
   const ending = `${capitalize(joinNames(subjects), units)} not checked.`;

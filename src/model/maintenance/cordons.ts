@@ -13,7 +13,7 @@ import {
 import { listUnavailableVoters } from '../view/quorum.ts';
 import type { MemberView } from '../view/view.ts';
 
-/** A server that tests its memory at boot needs several minutes. */
+/** The limits for the downtime of a reboot. A server that tests its memory at boot needs several minutes. */
 const downtimeSeconds = { default: 600, min: 180, max: 1800 };
 
 const overdueFactor = 3;

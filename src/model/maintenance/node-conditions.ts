@@ -101,7 +101,7 @@ function locateApiServers({ facts: { controlPlane, members }, member }: DrainCon
     hosts.some(({ sample }) => isOnMemberHost(lease.host ?? '', sample));
   const leases = controlPlane?.components.filter(({ kind }) => kind === 'apiserver') ?? [];
   const named = leases.filter((lease) => !isOn(missing)(lease));
-  const hosts = new Set(named.flatMap(({ host, lives }) => (lives && host) || []));
+  const hosts = new Set(named.flatMap(({ host, lives }) => (lives && host ? [host] : [])));
   const dead = named.flatMap(({ host }) => (host === undefined || hosts.has(host) ? [] : host));
   const byName = [...hosts].map((host) => ({ host }));
   const byAddress = controlPlane?.addressLeases?.filter((lease) => !isOn(missing)(lease)) ?? [];

@@ -190,7 +190,7 @@ export function summarizeEndedMaintenance(view: ClusterView): { headline: string
   return { headline: `${brief} in ${duration}; ${describeImpact(view, maintenance, endedAt)}.`, brief };
 }
 
-/** A start time is corrected for the member's clock, so it varies between pages. */
+/** A start counts as later only beyond this error, because it is corrected for the member's clock in each page. */
 const clockErrorMs = 2000;
 
 function describeImpact(view: ClusterView, { since, steps }: RollingMaintenance, endedAt: number): string {

@@ -69,7 +69,7 @@ export function listOldMembers(evidence: FileEvidence): OldMember[] {
 
 const toRevision = ({ status }: ProbedMember): number | undefined => status && Number(status.revision);
 
-/** The old cluster can still take writes, so a snapshot of it is never quite complete. */
+/** A snapshot of the old cluster counts as current up to this age, because that cluster can still take writes. */
 const maxGivenUpAgeSeconds = 600;
 
 /** Stops the recovery if data has appeared that the restore lacks, until the operator has chosen a side. */

@@ -276,10 +276,10 @@ function findUncomparedData(evidence: QuorumEvidence, down: readonly RescueTarge
 }
 
 function warnIfStartedEmpty({ view, emptyStart }: QuorumEvidence): string | undefined {
-  const faults = view?.members.flatMap(
-    ({ sample }) => (hasResponded(sample) && listFaults({ faults: sample.host?.startFaults }, 'data')) || [],
-  );
-  const facts = [view && emptyStart && describeEmptyStart(emptyStart, view.at), faults?.[0]?.text].filter(isPresent);
+  if (view === undefined) return undefined;
+  const responding = view.members.filter(({ sample }) => hasResponded(sample));
+  const [fault] = responding.flatMap(({ sample }) => listFaults({ faults: sample.host?.startFaults }, 'data'));
+  const facts = [emptyStart && describeEmptyStart(emptyStart, view.at), fault?.text].filter(isPresent);
   if (facts.length === 0) return undefined;
   return `${facts.join('; ')}. Unless that is intended, stop etcd, and check --data-dir and unmounted volumes. If the data is lost, pass a backup with --from`;
 }

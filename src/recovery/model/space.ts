@@ -4,10 +4,10 @@ import { type RescueGuide, type Stage, type StageId, stopRescue } from './guide.
 import type { DataSource } from './sources.ts';
 import { chainCommands, sh } from './steps/shell.ts';
 
-/** etcd preallocates each WAL file, and while it runs also the next one. */
+/** The space that one WAL file needs. etcd preallocates each, and while it runs also the next one. */
 const walFileBytes = 64_000_000;
 
-/** The database grows in steps of 16 MiB. */
+/** A restore needs this much room to grow, because the database grows in steps of 16 MiB. */
 const growthBytes = 32 * 2 ** 20;
 
 /** The free space that each step needs, including room for etcd to start afterwards. */

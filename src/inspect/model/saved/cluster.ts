@@ -125,7 +125,8 @@ function findWorstRtt(context: MetricContext): number | undefined {
   const links = metrics ? listSeries(metrics.set, 'etcd_network_active_peers') : [];
   const means = links.flatMap(({ labels: { Remote: To = '' }, value }) => {
     const mean = ratio(rate(`${roundTripFamily}_sum`, { To }), rate(`${roundTripFamily}_count`, { To }));
-    return (value > 0 && evaluateQuery(mean, context).value) || [];
+    const average = value > 0 ? evaluateQuery(mean, context).value : undefined;
+    return average ? [average] : [];
   });
   return means.toSorted((a, b) => b - a)[0];
 }

@@ -56,7 +56,7 @@ export function compareSavedSizes(states: readonly SavedState[], getLabel: Label
   });
 }
 
-/** Pages are not equally full on all members, so the sizes of equal data can differ by half. */
+/** A database is unusually large from this multiple of another's size, because equal data can differ by half. */
 const minSizeRatio = 4;
 const minLargeBytes = 1e6;
 

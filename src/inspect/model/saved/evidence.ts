@@ -70,7 +70,7 @@ export const measureChange = (
   field: 'term' | 'raftIndex' | 'appliedIndex' | 'revision' | 'sizeBytes' | 'startedAt',
 ): number => (to[field] ?? Number.NaN) - (from[field] ?? Number.NaN);
 
-/** Bounds the work for a loop that printed thousands of rows. A contradiction shows in nearby rows too. */
+/** Only rows this close are compared. A loop can print thousands, and a contradiction shows in nearby ones too. */
 const maxPairDistance = 100;
 
 /** Whether any two nearby rows pass the test. It gets the row that was read first as `earlier`. */

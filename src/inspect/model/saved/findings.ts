@@ -19,7 +19,7 @@ import { joinLabels } from '../../../util/format.ts';
 import { type SavedCluster, type SavedMember, sinceStartMetrics } from './cluster.ts';
 import { type SavedFinding, savedSource } from './evidence.ts';
 
-/** These report on etcdoc's own connections. */
+/** These checks do not run on saved output, because they report on etcdoc's own connections. */
 const disabledChecks = { 'endpoint-down': false, 'address-unknown': false } as const;
 
 /** Runs the regular checks, and adds the member states that they report only after several samples. */

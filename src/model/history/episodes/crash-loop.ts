@@ -12,14 +12,14 @@ export type LoggedLoop = {
   readonly expiresAt: number;
 };
 
-/** The kubelet's restart backoff is capped at five minutes. */
+/** A longer pause between two runs ends a loop, because the kubelet's backoff is capped at five minutes. */
 export const maxBackoffSeconds = 330;
-/** Two restarts in a row are part of many upgrades. */
+/** A crash loop needs this many exits, because two restarts in a row are part of many upgrades. */
 export const crashLoopExits = 3;
-/** kubeadm's startup probe gives etcd four minutes, and its liveness probe up to three. */
+/** A longer run ends a loop. kubeadm's startup probe gives etcd four minutes, and its liveness probe up to three. */
 export const maxLoopRunSeconds = 360;
 const minWaitSeconds = 30;
-/** The kubelet doubles its backoff each time. This adds a margin. */
+/** The next exit is expected within this multiple of the last backoff, which the kubelet doubles each time. */
 const backoffFactor = 2.5;
 
 /** The one rule for a crash loop, whether the series of runs comes from a log or from a member's episodes. */

@@ -10,7 +10,7 @@ import { createRestartDetector, type RestartVerdict } from './restart-detector.t
 
 type EpisodeTracker = (time: SampleTime, sample: ClusterSample, member: MemberSample) => readonly Episode[];
 
-/** One episode can hold a crash loop that lasts for days. */
+/** An episode keeps at most this many exits, because it can hold a crash loop that lasts for days. */
 const maxExits = 100;
 
 /** Returns a function that takes one member's samples in order. The list keeps its identity until it changes. */

@@ -11,7 +11,7 @@ import { getProcessAge } from './process-start.ts';
 const maxDisconnectsPerExit = 3;
 /** Peers can still be counting the disconnects of an exit for this long after the member's last response failed. */
 const settleMs = 3000;
-/** Bounds the work, because the counter is external input. */
+/** At most this many failed starts are counted, because the counter is external input. */
 const maxFailedStarts = 100;
 
 type FailedStartDetector = (sample: ClusterSample, member: MemberSample, episode: Episode) => readonly MemberExit[];

@@ -12,7 +12,7 @@ export type StoredSample<T = ClusterSample> = {
 
 /** One sample of each block stays an object, as the base of the others. */
 const blockSize = 64;
-/** Most windows are a minute or two long, and never reach a packed sample. */
+/** At least this many samples stay unpacked, because most windows are a minute or two long. */
 const recentSamples = 64;
 /** An unpacked sample is released when nothing has read it during this many additions. */
 const idleSamples = 8;

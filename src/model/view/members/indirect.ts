@@ -74,7 +74,7 @@ function trickles(moment: Moment, start: Moment, observerId: string, id: string)
 const countReceived = (span: PageSpan | undefined, id: string): number =>
   sumIncrease(span, peerBytesFamilies.received, { From: id });
 
-/** Long enough for several heartbeats, and for one or two vote requests. */
+/** Traffic is measured over this time, which covers several heartbeats, and one or two vote requests. */
 const spanSeconds = 1.9;
 /** Vote requests alone stay below this rate with the default election timeout, and a longer one lowers it. */
 const maxVoteBytesPerSecond = 60;

@@ -17,10 +17,10 @@ import { isUnavailable } from './member-state.ts';
 import { findLeader } from './members.ts';
 import { findLastPacketLoss } from './packet-loss.ts';
 
-/** A follower responds to several heartbeats in this time. */
+/** A follower's traffic is measured over this time, in which it responds to several heartbeats. */
 const trafficSeconds = 2;
 
-/** Longer than any usual heartbeat interval. */
+/** A follower counts as unheard after this long, which exceeds any usual heartbeat interval. */
 const unheardSeconds = 5;
 
 /** A follower whose disk hangs is silent too, so it must be seen to store entries or to respond. */
@@ -68,7 +68,7 @@ export function addLeaderLosses(moment: Moment, members: readonly MemberView[]):
   });
 }
 
-/** One loss is normal at startup. */
+/** Losses of the leader count from this number on, because one is normal at startup. */
 export const minLeaderLosses = 2;
 const lossWindowSeconds = 300;
 /** Losses at unknown times count as resolved once none has been observed for this long. */

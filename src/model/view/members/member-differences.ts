@@ -35,7 +35,7 @@ const comparedMetrics = metricIds.filter(
 );
 const sizeMetrics = comparedMetrics.filter((metric) => ['bytes', 'count'].includes(metricRegistry[metric].unit));
 
-/** A factor of four spans two buckets of etcd's histograms, so it is not noise. */
+/** A member is an outlier from this factor on. It spans two buckets of etcd's histograms, so it is not noise. */
 export const outlierFactor = 4;
 
 /** Smaller values are never outliers. */

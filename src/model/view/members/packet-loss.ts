@@ -23,7 +23,7 @@ const quietSeconds = 10;
 /** A disk stall can happen to last as long as a retransmission, so two late polls need more signs than three. */
 const minSigns = { twoLate: 6, moreLate: 4 };
 
-/** A short interruption of a link also causes a few retransmissions. */
+/** Measured loss counts from these numbers on, because a short interruption also causes a few retransmissions. */
 const minMeasured = { polls: 3, retransmissions: 6 };
 
 export const findPacketLoss = (moment: Moment, id: string): PacketLoss | undefined =>

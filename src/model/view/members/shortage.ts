@@ -87,13 +87,13 @@ const p99WaitFactor = 20;
 /** A disk with a higher average latency is slow regardless of the CPU. */
 const fastFsyncSeconds = 0.01;
 
-/** The maximum is ten, because a CFS period lasts 100 ms. */
+/** A member is throttled from this rate on. The maximum is ten, because a CFS period lasts 100 ms. */
 const minThrottlesPerSecond = 2.5;
 const heavyThrottlesPerSecond = 5;
 /** Minimum total wait per second, so that a few timeslices of an idle or stopped process prove nothing. */
 export const minCpuWaitSeconds = 0.2;
 
-/** Kept short, because earlier timeslices would outweigh the few that a throttled member gets. */
+/** Throttling is measured over this time. In a longer one, earlier timeslices would outweigh the throttled ones. */
 const throttleWindowSeconds = 4;
 
 /** The seconds per second that the member's threads currently wait for a CPU. */
@@ -222,7 +222,7 @@ export function inferShortage(moment: Moment, member: ShortageSubject): Shortage
 }
 
 const responseWindowSeconds = 20;
-/** A CPU limit throttles a process for the rest of a 100 ms period. */
+/** Delays suggest a CPU limit if they differ by this much, because it throttles for the rest of a 100 ms period. */
 const minSpreadSeconds = 0.09;
 
 const findSlowResponses = trackLatest((moment, id) => {

@@ -76,7 +76,7 @@ const defaultElectionMs = 1000;
 /** Up to this multiple of its threshold, a disk neither delays a heartbeat nor makes a request slow. */
 const harmlessDiskFactor = 5;
 
-/** etcd records an RTT four times a minute, so this is an hour. */
+/** A slow RTT is lasting once it has this many records. etcd makes four a minute, so this is an hour. */
 const minLastingRecords = 240;
 
 /** A latency endangers a quorum if it leaves little margin to the election timeout, or can be a fault in progress. */

@@ -16,7 +16,7 @@ import {
 } from './common-steps.ts';
 import type { EtcdService, RebuildContext } from './procedure.ts';
 
-/** Clients can have seen revisions that the restored data lacks. */
+/** A restore raises the revision by this much, because clients can have seen revisions that the data lacks. */
 export const revisionBump = 1_000_000_000;
 
 export function rebuildWithEtcdutl(context: RebuildContext, service: EtcdService | undefined): Stage<RebuildStageId>[] {
