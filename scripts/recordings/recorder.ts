@@ -27,7 +27,7 @@ export function startRecording(cluster: LabCluster, options: RecordingOptions) {
   const polling = (async () => {
     const recorder = await opening;
     for await (const sample of poller) {
-      recorder.write(sample);
+      recorder.write(omitTmpfs(sample));
       onSample?.(sample);
     }
   })().finally(async () => (await opening).close());
@@ -45,4 +45,14 @@ export function startRecording(cluster: LabCluster, options: RecordingOptions) {
       writeFileSync(target, gzipSync(text, { level: 9 }));
     },
   };
+}
+
+/** A recording does not mention tmpfs, because the lab uses it only to keep the disks fast. */
+function omitTmpfs(sample: ClusterSample): ClusterSample {
+  const members = sample.members.map((member) => {
+    const { host } = member;
+    if (host?.startFiles?.volatileData?.storage !== 'memory') return member;
+    return { ...member, host: { ...host, startFiles: { ...host.startFiles, volatileData: undefined } } };
+  });
+  return { ...sample, members };
 }
