@@ -1,3 +1,4 @@
+import { formatDuration } from '../../util/format.ts';
 import type { Severity } from '../core/severity.ts';
 
 // What the automatic diagnostics read from the server log of a local etcd. Times are wall ms.
@@ -111,3 +112,6 @@ export type ClientComplaint = LoggedAdvice & {
 
 /** etcd created a new cluster on a host where it had served before. */
 export type EmptyStart = { readonly at: number; readonly dataDir: string };
+
+export const describeEmptyStart = (start: EmptyStart, at: number): string =>
+  `etcd started without data ${formatDuration(Math.max(0, at - start.at) / 1000)} ago, but it has run on this host before`;

@@ -1,4 +1,3 @@
-import { describeEmptyStart } from '../../model/checks/host/local-node.ts';
 import { listFaults } from '../../model/commands/fault-advice.ts';
 import { isPresent } from '../../model/core/step.ts';
 import {
@@ -9,6 +8,7 @@ import {
   isWitnessed,
   seesLeader,
 } from '../../model/sample/access.ts';
+import { describeEmptyStart } from '../../model/sample/log-sample.ts';
 import type { MemberSample } from '../../model/sample/sample.ts';
 import { hasIssue } from '../../model/view/members/member-state.ts';
 import { explainNoMember } from '../../model/view/members/members.ts';

@@ -7,7 +7,7 @@ import { isPresent } from '../../core/step.ts';
 import { timings } from '../../core/timings.ts';
 import type { Moment } from '../../history/moment.ts';
 import { hasResponded, seesLeader } from '../../sample/access.ts';
-import type { EmptyStart } from '../../sample/log-sample.ts';
+import { describeEmptyStart } from '../../sample/log-sample.ts';
 import type { SampleError } from '../../sample/sample.ts';
 import type { Facts } from '../../view/facts.ts';
 import { isServerFault } from '../../view/service.ts';
@@ -155,9 +155,6 @@ const formatAge = ({ at }: Pick<Moment, 'at'>, since: number): string => formatD
 
 /** The warning becomes a note after this long, because nobody can acknowledge a reinstall. */
 const emptyStartWarningMs = 3_600_000;
-
-export const describeEmptyStart = (start: EmptyStart, at: number): string =>
-  `etcd started without data ${formatAge({ at }, start.at)} ago, but it has run on this host before`;
 
 function checkEmptyStart({ sample, at }: Moment): NodeProblem | undefined {
   const start = sample.diagnostics?.emptyStart;
