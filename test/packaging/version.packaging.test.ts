@@ -34,7 +34,7 @@ beforeAll(() => {
 
 test('release artifacts have the same hashes when built in another directory', async () => {
   const print =
-    "console.log(JSON.stringify(await (await import('./scripts/release/shipped-hashes.ts')).hashShippedParts()))";
+    "console.log(JSON.stringify(await (await import('./scripts/build/shipped-hashes.ts')).hashShippedParts()))";
   expect(JSON.parse(run('node', '--input-type=module', '--eval', print).stdout)).toEqual(await hashShippedParts());
 });
 

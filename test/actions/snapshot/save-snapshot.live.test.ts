@@ -99,8 +99,8 @@ describe('leaves no file and prints a one-line error when', () => {
 
   test('the stream stalls', async () => {
     const before = (sent: number) => (sent < 2 ** 20 ? undefined : new Promise(() => undefined));
-    expect(await failure({ before }, { silenceMs: 400 })).toBe(
-      'HOST sent nothing for 0.4s after 1.0M of its 4.0M snapshot',
+    expect(await failure({ before }, { silenceMs: 2500 })).toBe(
+      'HOST sent nothing for 2.5s after 1.0M of its 4.0M snapshot',
     );
   });
 
