@@ -51,7 +51,7 @@ test.each<OnlyCauseCase>([
   expectOnlyCause(simulateView(seconds, plans), wanted),
 );
 
-describe('causes', () => {
+describe('the causes in member-down.ts', () => {
   test('are delayed for a member that may be restarting, but not for one that never responded', () => {
     const young = simulateView(14, (at) => (at < 10 ? {} : { c: 'down' })).causes[0];
     expect(young).toMatchObject({ cause: 'member-down', severity: 'info', confidence: 'low' });

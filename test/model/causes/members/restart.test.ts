@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { makePage, startTimeMs } from '../../../../lab/samples/samples.ts';
 import { simulateView } from '../views.ts';
 
-describe('causes', () => {
+describe('the causes in restart.ts', () => {
   test('count a pause of the same process as part of its run', () => {
     const away = (at: number) => (at >= 20 && at < 26) || (at >= 60 && at < 66);
     const makeStartTime = (at: number) =>

@@ -16,7 +16,7 @@ test.each<OnlyCauseCase>([
   expectOnlyCause(simulateView(seconds, plans), wanted),
 );
 
-describe('causes', () => {
+describe('the causes in leader-flapping.ts', () => {
   test('claim no unobserved reason for leader changes', () => {
     const simulateLeaderMove = (late: number, awayUntil = 0) =>
       simulateView(20, (at) => {

@@ -61,7 +61,7 @@ test.each<OnlyCauseCase>([
   expectOnlyCause(simulateView(seconds, plans), wanted),
 );
 
-describe('causes', () => {
+describe('the causes in database-size.ts', () => {
   test('detect that space was freed and only the alarm remains', () => {
     const [cause] = simulateView(
       4,

@@ -26,7 +26,7 @@ test.each<OnlyCauseCase>([
   expectOnlyCause(simulateView(seconds, plans), wanted),
 );
 
-describe('causes', () => {
+describe('the causes in slow-disk.ts', () => {
   test('account for their resulting findings without duplicates', () => {
     const view = simulateView(20, (at) => ({
       c: {

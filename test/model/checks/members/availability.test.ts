@@ -3,7 +3,7 @@ import { type MemberPlan, makePage, sampleCluster, startTimeMs } from '../../../
 import { createMonitor } from '../../../../src/model/monitor.ts';
 import { listFindingsFor, makeSamples } from '../check-findings.ts';
 
-test('down and hung', () => {
+test('a member is down or hung', () => {
   expect(listFindingsFor('member-down', [sampleCluster(0, { c: 'down' })])).toMatchObject([
     { severity: 'critical', text: 'unreachable: connect ECONNREFUSED 10.0.0.1:2379' },
   ]);
@@ -15,7 +15,7 @@ test('down and hung', () => {
   expect(listFindingsFor('member-down', [sampleCluster(0, { c: { page: false } })])).toEqual([]);
 });
 
-test('that only serve metrics are a warning, unless no endpoint supplies a member list', () => {
+test('members that only serve metrics are a warning, unless no endpoint supplies a member list', () => {
   const deaf = sampleCluster(0, { c: { page: makePage(0), status: false } });
   expect(listFindingsFor('member-down', [deaf])).toMatchObject([
     {
