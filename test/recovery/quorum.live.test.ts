@@ -75,8 +75,11 @@ test.concurrent('a first server that has started without its data does not pass 
   await machines.retryOn('m2', 'etcdctl put last write');
   await Promise.all(['m1', 'm3'].map(machines.powerOff));
   await machines.retryOn('m2', "etcdctl endpoint status -w json | grep 'no leader'");
+  // m2 is paused until m1 has elected itself. Otherwise m1 can vote for m2 first, and rejoin the old cluster.
+  await machines.on('m2', 'pkill -STOP -x etcd');
   await machines.on('m1', `rm -r ${machines.dataDir} && systemctl start etcd`);
   await machines.retryOn('m1', 'etcdctl put stray write');
+  await machines.on('m2', 'pkill -CONT -x etcd');
   for (const command of [rescue, 'etcdoc rescue member m1'])
     expect((await createOperator(machines, 'm2').expectNext(command, 'refused')).summary).toContain(
       'a different history',
