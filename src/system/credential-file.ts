@@ -69,7 +69,8 @@ function readBytes({ path, from }: CredentialFile): Buffer {
   try {
     return readDespiteHang(path);
   } catch (error) {
-    throw joinError(from, `cannot read ${path}`, describeFileError(error));
+    const describe = (name: string) => `cannot read ${name}: ${describeFileError(error)}`;
+    throw new AdvisedError(joinError(from, describe(path)).message, describe(path), describe(basename(path)));
   }
 }
 

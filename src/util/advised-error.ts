@@ -1,4 +1,4 @@
-/** An error whose message ends in advice. `problem` is the part before it, and `brief` omits the file's directory. */
+/** An error whose message can include advice. `problem.text` omits it, and `problem.brief` also omits directories. */
 export class AdvisedError extends Error {
   readonly problem: { readonly text: string; readonly brief: string };
 

@@ -4,6 +4,7 @@ import type { NextStartSample } from '../../model/sample/next-start.ts';
 import type { ClusterSample, MemberSample, StartFlags } from '../../model/sample/sample.ts';
 import { listHangs } from '../../system/guarded-fs/guarded-fs.ts';
 import { shorten } from '../../text/shorten.ts';
+import { getOrCreate } from '../../util/collections.ts';
 import { isDue } from '../../util/time.ts';
 import { hasNoAddress } from '../discovery/visibility.ts';
 import { type LocalConnection, toDataLocation } from '../wal/local-connection.ts';
@@ -60,11 +61,7 @@ export function createLocalHosts(connection: Partial<LocalConnection>, addNode?:
   let devices: readonly string[] | undefined;
   let lastMachine: HostSample | undefined;
 
-  const getCache = (run: LocalRun): RunCache => {
-    const cache = caches.get(run) ?? {};
-    caches.set(run, cache);
-    return cache;
-  };
+  const getCache = (run: LocalRun): RunCache => getOrCreate(caches, run, () => ({}));
 
   const watchSpace = (id: string, run: LocalRun) => {
     const readSpace = createSpaceReader();

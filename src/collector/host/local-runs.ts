@@ -71,7 +71,7 @@ export function createRunFinder(host: HostFiles, { dataDir }: Partial<LocalConne
 }
 
 /** What identified a member's process when it was last seen. */
-type Sighting = {
+type ProcessIdentity = {
   readonly startTicks: number | undefined;
   readonly page: MetricSet | undefined;
   readonly connectedMono: number | undefined;
@@ -84,30 +84,30 @@ export function trackLocalEtcd(
   connection: Partial<LocalConnection>,
   findRun: (id: string) => LocalRun | undefined = () => undefined,
 ) {
-  const sightings = new Map<string, Sighting>();
+  const identities = new Map<string, ProcessIdentity>();
   const restarts = new Map<string, number>();
   let memberId: string | undefined;
 
   function observe(member: MemberSample, at: number): void {
     const { id, status, metrics } = member;
-    const last = sightings.get(id);
+    const last = identities.get(id);
     const process = findRun(id)?.process;
     if (status === undefined && process === undefined) {
-      sightings.set(id, { ...(last ?? unseen), wasAway: true });
+      identities.set(id, { ...(last ?? unseen), wasAway: true });
       return;
     }
     const startTicks = process?.startTicks;
     const now = { startTicks, page: metrics?.set, connectedMono: status?.connectedMono, at, wasAway: false };
     if (last === undefined || !isRestart(last, now)) {
-      sightings.set(id, { ...now, page: now.page ?? last?.page });
+      identities.set(id, { ...now, page: now.page ?? last?.page });
       return;
     }
-    sightings.set(id, now);
+    identities.set(id, now);
     restarts.set(id, (restarts.get(id) ?? 0) + 1);
   }
 
   return (sample: ClusterSample): ClusterSample => {
-    dropUnlistedIds(sightings, sample.members);
+    dropUnlistedIds(identities, sample.members);
     dropUnlistedIds(restarts, sample.members);
     for (const member of sample.members) observe(member, sample.at);
     memberId = findOwnMember(sample, connection, memberId)?.id;
@@ -118,21 +118,27 @@ export function trackLocalEtcd(
   };
 }
 
-const unseen: Sighting = { startTicks: undefined, page: undefined, connectedMono: undefined, at: 0, wasAway: true };
+const unseen: ProcessIdentity = {
+  startTicks: undefined,
+  page: undefined,
+  connectedMono: undefined,
+  at: 0,
+  wasAway: true,
+};
 
 /**
- * The best evidence that both sightings have decides. Without a process or metrics, a return or a new connection counts
- * as a restart, because it only causes files to be read again. `history/episodes` decides what the user is told.
+ * Compares the process if possible, and otherwise the metrics. Without either, a return or a new connection counts as a
+ * restart, because that only causes files to be read again. `history/episodes` decides which restarts are reported.
  */
-function isRestart(last: Sighting, now: Sighting): boolean {
+function isRestart(last: ProcessIdentity, now: ProcessIdentity): boolean {
   if (last.startTicks !== undefined && now.startTicks !== undefined) return last.startTicks !== now.startTicks;
   if (last.page !== undefined && now.page !== undefined) return hasRestartedBetween(last.page, now.page, last.at);
   return last.wasAway || last.connectedMono !== now.connectedMono;
 }
 
 /**
- * Of several members on this host, the one that etcdoc was pointed at is its own. A member without a process or data
- * here is recognized by the peer URL or the name in its settings.
+ * If this host has several members, prefers the configured one, and then the one at the first endpoint. A member
+ * without a process or data here is recognized by the peer URL or the name in its settings.
  */
 function findOwnMember(
   { members }: ClusterSample,

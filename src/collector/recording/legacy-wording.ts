@@ -2,7 +2,7 @@ import type { ErrorCode, ErrorKind, ErrorProblem, SampleError } from '../../mode
 
 // Older releases stored sentences where this one stores facts. These rules recover the facts on load, and are frozen.
 
-/** The messages of releases that stored no codes: up to 0.8, and up to 0.11 for TLS. This list is frozen. */
+/** The messages of releases that stored no codes: up to 0.8, and up to 0.11 for TLS. */
 const legacyMessages: readonly (readonly [ErrorKind, RegExp, ErrorCode])[] = [
   ['refused', /^connection refused|^nothing listens on/, 'port-closed'],
   ['refused', /^no route to/, 'no-route'],

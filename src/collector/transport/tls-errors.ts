@@ -28,7 +28,7 @@ export function explainServerCertError(
   const label = `the certificate of ${host}${certificate === undefined ? '' : ` (${formatDn(certificate.subject)})`}`;
   // With --auto-tls, etcd signs a certificate that has only this name.
   if (untrustedCodes.has(code) && certificate?.subject === 'O=etcd' && certificate.issuer === certificate.subject)
-    return adviseOption(
+    return createProblemError(
       'server-auto-tls',
       () => `${label} is self-signed, as with --auto-tls`,
       'pass --insecure-skip-tls-verify',
@@ -37,7 +37,7 @@ export function explainServerCertError(
     const issuer = certificate === undefined ? '' : `; it was issued by ${formatDn(certificate.issuer)}`;
     const describe: DescribeProblem = (format) =>
       `${label} is not signed by ${format(tls.files.ca ?? 'any trusted CA')}${issuer}`;
-    return adviseOption('server-ca-unknown', describe, 'pass that CA with --cacert');
+    return createProblemError('server-ca-unknown', describe, 'pass that CA with --cacert');
   }
   const { validFrom = '', validTo = '' } = certificate ?? {};
   if (code === 'CERT_HAS_EXPIRED')
@@ -47,7 +47,7 @@ export function explainServerCertError(
   if (code === 'CERT_NOT_YET_VALID') return tlsError('server-cert-not-yet-valid', formatNotYetValid(label, validFrom));
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
     const names = certificate?.subjectAltName?.replaceAll(/IP Address:|DNS:/g, '');
-    return adviseOption(
+    return createProblemError(
       'server-name-mismatch',
       () => `${label} is not valid for that name, only for ${names ?? 'no host'}`,
       'use one of these as the endpoint, or reissue it with this name',
@@ -70,28 +70,30 @@ export function explainTlsAlert(code: string, message: string, tls: TlsMaterial 
     );
   if (!/CERT|UNKNOWN_CA|HANDSHAKE_FAILURE|ACCESS_DENIED/.test(name)) return undefined;
   if (clientCert === undefined)
-    return adviseOption(
+    return createProblemError(
       'client-cert-missing',
       () => 'the server requires a client certificate',
       `pass one with --cert and --key (${formatAlert(name)})`,
     );
   const { validFrom, validTo, issuer } = clientCert;
   const { cert: file = '' } = files;
-  const label = `the client certificate ${file}`;
+  const label: DescribeProblem = (format) => `the client certificate ${format(file)}`;
   if (Date.parse(validTo) < Date.now())
-    return tlsError('client-cert-expired', `${label} expired on ${formatCertDate(validTo)}: renew it`);
+    return createProblemError(
+      'client-cert-expired',
+      (format) => `${label(format)} expired on ${formatCertDate(validTo)}: renew it`,
+    );
   if (Date.parse(validFrom) > Date.now())
-    return tlsError('client-cert-not-yet-valid', formatNotYetValid(label, validFrom));
+    return createProblemError('client-cert-not-yet-valid', (format) => formatNotYetValid(label(format), validFrom));
   if (!listKeyUsages(clientCert).includes('clientAuth'))
-    return adviseOption(
+    return createProblemError(
       'client-cert-usage',
-      (format) => `the client certificate ${format(file)} lacks the key usage clientAuth`,
+      (format) => `${label(format)} lacks the key usage clientAuth`,
       'pass one that has it',
     );
-  return adviseOption(
+  return createProblemError(
     name === 'UNKNOWN_CA' ? 'client-ca-unknown' : 'client-cert-rejected',
-    (format) =>
-      `the server rejects the client certificate ${format(file)}, issued by ${formatDn(issuer)} (${formatAlert(name)})`,
+    (format) => `the server rejects ${label(format)}, issued by ${formatDn(issuer)} (${formatAlert(name)})`,
     'use one signed by a CA that it trusts',
   );
 }
@@ -100,10 +102,11 @@ const tlsError = (code: TlsErrorCode | undefined, text: string) => new EtcdError
 
 type DescribeProblem = (formatPath: (path: string) => string) => string;
 
-/** Creates an error whose advice is about etcdoc's own options. */
-function adviseOption(code: TlsErrorCode, describe: DescribeProblem, advice: string): EtcdError {
+/** Creates an error with a brief form, and keeps any advice on etcdoc's own options separate. */
+function createProblemError(code: TlsErrorCode, describe: DescribeProblem, optionAdvice?: string): EtcdError {
   const problem = { text: describe((path) => path), brief: describe((path) => basename(path)) };
-  return new EtcdError('tls', `${problem.text}: ${advice}`, { code, problem });
+  const message = optionAdvice === undefined ? problem.text : `${problem.text}: ${optionAdvice}`;
+  return new EtcdError('tls', message, { code, problem });
 }
 
 const alertNames: Readonly<Record<string, string>> = {

@@ -159,7 +159,7 @@ export function findActiveMaintenance(view: ClusterView): RollingMaintenance | u
   return maintenance?.endedAt === undefined ? maintenance : undefined;
 }
 
-/** Whether the node's work is over, although the node itself can still be starting. */
+/** Whether the maintenance is finished, even if the node's kubelet or API server is still starting. */
 const isFinished = (steps: NodeSteps | undefined): boolean => getDoneWork(steps) !== undefined;
 
 const neededNoRestart = (steps: NodeSteps): boolean => getDoneWork(steps) === 'drain';
@@ -190,7 +190,7 @@ export function summarizeEndedMaintenance(view: ClusterView): { headline: string
   return { headline: `${brief} in ${duration}; ${describeImpact(view, maintenance, endedAt)}.`, brief };
 }
 
-/** A start counts as later only beyond this error, because it is corrected for the member's clock in each page. */
+/** The tolerance for a start time. It varies between pages, because it is corrected for the member's clock. */
 const clockErrorMs = 2000;
 
 function describeImpact(view: ClusterView, { since, steps }: RollingMaintenance, endedAt: number): string {

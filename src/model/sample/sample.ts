@@ -15,7 +15,7 @@ export type SampleError = {
   readonly kind: ErrorKind;
   readonly code?: ErrorCode | undefined;
   readonly text: string;
-  /** Set if `text` ends in advice on etcdoc's options, which does not apply to the node's own clients. */
+  /** `text` without advice on etcdoc's options, which does not apply to the node's own clients. */
   readonly problem?: ErrorProblem | undefined;
   /** For an error that sums up several URLs: each URL that failed. */
   readonly attempts?: readonly FailedAttempt[] | undefined;

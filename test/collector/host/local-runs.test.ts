@@ -15,10 +15,10 @@ const toSample = (seconds: number, members: readonly MemberSample[]): ClusterSam
 /** `ticks` is the start of a local process, and `started` the start time on the metrics page, in seconds. */
 type Seen = 'down' | { ticks?: number; started?: number; connection?: number };
 
-function listCounts(sightings: readonly Seen[]): number[] {
+function listCounts(observations: readonly Seen[]): number[] {
   let run: LocalRun | undefined;
   const add = trackLocalEtcd({}, () => run);
-  return sightings.map((seen, index) => {
+  return observations.map((seen, index) => {
     const seconds = 100 + 2 * index;
     const { ticks, started, connection = 1 } = seen === 'down' ? {} : seen;
     run = ticks === undefined ? undefined : ({ process: { pid: 7, startTicks: ticks } } as LocalRun);
@@ -39,7 +39,7 @@ test.each<[string, Seen[], number[]]>([
   ['a new connection without metrics', [{}, { connection: 2 }], [0, 1]],
   ['the first start of a member that was down', ['down', { started: 101 }], [0, 1]],
   ['no page that is missing for a moment', [{ started: 0 }, {}, { started: 0 }], [0, 0, 0]],
-])('the restarts include %s', (_, sightings, counts) => expect(listCounts(sightings)).toEqual(counts));
+])('the restarts include %s', (_, observations, counts) => expect(listCounts(observations)).toEqual(counts));
 
 const [a, b, c] = ['a', 'b', 'c'].map((name) => makeMember(name, {}, 0)) as [MemberSample, MemberSample, MemberSample];
 const onHost = (member: MemberSample): MemberSample => ({ ...member, host: makeHostSample(0) });

@@ -22,7 +22,7 @@ export type StepPhase =
 /** With `etcd-restart`, the node has reported no reboot. With `drain`, nothing was restarted. */
 type NodeWork = 'restart' | 'etcd-restart' | 'upgrade' | 'drain';
 
-/** A node that is `not-back` lacks its kubelet or its API server. It goes on to `next` once they run. */
+/** A node that is `not-back` lacks its kubelet or its API server. Its phase becomes `next` once they run. */
 type NodePhase = StepPhase | { readonly kind: 'not-back'; readonly shortfall: NodeShortfall; readonly next: StepPhase };
 
 /** A maintenance and its phase. Readers switch on the phase, and take only times and names from the other fields. */
@@ -65,7 +65,7 @@ function decideEnd(record: NodeMaintenance): StepPhase {
   if (backAt !== undefined)
     return { kind: 'done', work: hasRebooted === false && !isUpgrade ? 'etcd-restart' : 'restart' };
   if (isUpgrade) return { kind: 'done', work: 'upgrade' };
-  // A drained node that was uncordoned although nothing kept it from a reboot needed none.
+  // The node needed no reboot if it was drained and then uncordoned, although nothing prevented one.
   const wasAway = downAt !== undefined || returnedAt !== undefined;
   if (drainedAt !== undefined && !wasAway && !wasInterrupted) return { kind: 'done', work: 'drain' };
   return { kind: 'reverted' };
