@@ -2,9 +2,9 @@
 #
 # You can pin both base images by digest, or pull them from a mirror:
 #   docker build -t etcdoc \
-#     --build-arg NODE_IMAGE=docker.io/library/node:24-trixie-slim@sha256:... \
+#     --build-arg NODE_IMAGE=docker.io/library/node:26-trixie-slim@sha256:... \
 #     --build-arg RUNTIME_IMAGE=gcr.io/distroless/base-nossl-debian13:nonroot@sha256:... .
-ARG NODE_IMAGE=docker.io/library/node:24-trixie-slim
+ARG NODE_IMAGE=docker.io/library/node:26-trixie-slim
 ARG RUNTIME_IMAGE=gcr.io/distroless/base-nossl-debian13:nonroot
 
 # The build stage runs without emulation. It compiles ahead of time for its own architecture, and cross-compiles for

@@ -26,7 +26,7 @@ updates:
           - undici
           - ws
     ignore:
-      # The types follow the major version of Node.js in scripts/runtimes.
+      # The types follow the major version of Node.js in `engines`.
       - dependency-name: "@types/node"
         update-types: ["version-update:semver-major"]
 
@@ -41,12 +41,6 @@ updates:
     groups:
       bun:
         patterns: ["@oven/bun-*"]
-      node:
-        patterns: [node-linux-*]
-    ignore:
-      # A new major version also changes the Dockerfile and the workflows' image.
-      - dependency-name: node-linux-*
-        update-types: ["version-update:semver-major"]
 
   - package-ecosystem: github-actions
     directory: /

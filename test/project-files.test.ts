@@ -28,6 +28,15 @@ test.each(['SECURITY.md', '.github/ISSUE_TEMPLATE/bug.yml'])('everything named i
   expect(findUnknownNamesInPage(readFileSync(file, 'utf8'), '')).toEqual([]);
 });
 
+// fast-check reports a failure through its promise, so a test that drops the promise checks nothing.
+test('every property test awaits or returns its assertion', () => {
+  const calls = globSync('test/**/*.{ts,tsx}').flatMap((file) =>
+    [...readFileSync(file, 'utf8').matchAll(/(\S+)\s+fc\.assert\(/g)].map(([, previous]) => ({ file, previous })),
+  );
+  expect(calls.length).toBeGreaterThan(100);
+  expect(calls.filter(({ previous = '' }) => !['await', 'return', '=>'].includes(previous))).toEqual([]);
+});
+
 function listStrings(value: unknown): string[] {
   if (typeof value === 'string') return [value];
   if (typeof value !== 'object' || value === null) return [];

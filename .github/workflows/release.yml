@@ -25,7 +25,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@2028fbc5c25fe9cf00d9f06a71cc4710d4507903 # v6.0.0
         with:
-          node-version: 24
+          node-version: 26
           package-manager-cache: false
       - name: Check the tag against the version and the changelog
         run: scripts/release/publish.sh "$GITHUB_REF_NAME" --notes

@@ -27,7 +27,7 @@ export type FakeGrpc = ListeningServer & { readonly responses: FakeGrpcResponses
 export async function startFakeGrpc(responses: FakeGrpcResponses): Promise<FakeGrpc> {
   const calls: string[] = [];
   const server = createServer();
-  server.on('stream', (stream, headers) => {
+  server.on('stream', (stream: ServerHttp2Stream, headers) => {
     const method = String(headers[':path']).replace(/^\/(etcdserverpb\.)?/, '');
     calls.push(method);
     stream.on('error', () => undefined);

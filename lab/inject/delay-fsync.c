@@ -16,13 +16,13 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-enum { capacity = 1 << 16 };
+static constexpr size_t capacity = 1 << 16;
 static uint32_t schedule[capacity];
 static size_t length;
 static atomic_size_t position;
 static int notifications;
 
-static int intercept_fdatasync(void) {
+static int intercept_fdatasync() {
   struct sock_filter filter[] = {
       BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr)),
       BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, __NR_fdatasync, 1, 0),
@@ -35,7 +35,7 @@ static int intercept_fdatasync(void) {
 }
 
 static void *delay_calls(void *argument) {
-  while (1) {
+  while (true) {
     struct seccomp_notif request = {};
     // Both calls fail if a signal has interrupted the caller, which then tries again.
     if (ioctl(notifications, SECCOMP_IOCTL_NOTIF_RECV, &request) < 0) continue;
@@ -49,7 +49,7 @@ static void *delay_calls(void *argument) {
 int main(int argc, char *argv[]) {
   if (argc < 3) errx(2, "usage: delay-fsync SCHEDULE PROGRAM [ARGUMENT...]");
   FILE *input = fopen(argv[1], "re");
-  if (input == NULL) err(1, "%s", argv[1]);
+  if (input == nullptr) err(1, "%s", argv[1]);
   length = fread(schedule, sizeof *schedule, capacity, input);
   if (length == 0) errx(1, "%s is empty", argv[1]);
   notifications = intercept_fdatasync();
@@ -66,6 +66,6 @@ int main(int argc, char *argv[]) {
   if (getppid() != parent) return 0;
   // The WAL and the database are synced independently.
   pthread_t second;
-  pthread_create(&second, NULL, delay_calls, NULL);
-  delay_calls(NULL);
+  pthread_create(&second, nullptr, delay_calls, nullptr);
+  delay_calls(nullptr);
 }

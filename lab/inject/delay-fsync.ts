@@ -37,6 +37,8 @@ async function compile(): Promise<string> {
   const directory = await mkdtemp(join(tmpdir(), 'etcdoc-lab-'));
   removeAtExit(directory);
   const program = join(directory, 'delay-fsync');
-  await promisify(execFile)('cc', ['-pthread', '-o', program, join(import.meta.dirname, 'delay-fsync.c')]);
+  const source = join(import.meta.dirname, 'delay-fsync.c');
+  // This selects C23. GCC 13, which GitHub's runners have, knows it only by this name.
+  await promisify(execFile)('cc', ['-std=c2x', '-pthread', '-o', program, source]);
   return program;
 }

@@ -12,7 +12,7 @@ export async function bundleTestModule(contents: string, outfile: string): Promi
   // Bundled CommonJS modules need `require`.
   const banner = { js: "const require = process.getBuiltinModule('module').createRequire(import.meta.url);" };
   const stdin = { contents, resolveDir: bundleOptions.absWorkingDir };
-  await build({ ...bundleOptions, target: 'node22', banner, outfile, stdin });
+  await build({ ...bundleOptions, target: 'node26', banner, outfile, stdin });
 }
 
 /** Splits etcdoc at its dynamic imports, and describes the parts without writing them. */

@@ -80,7 +80,7 @@ async function runWriter({ api }: LabMember, forSeconds: number): Promise<WriteS
   const times: number[] = [];
   const pending = new Set<Promise<void>>();
   const start = performance.now();
-  for (let sent = 0; performance.now() - start < forSeconds * 1000; ) {
+  for (let sent = 0; performance.now() - start < forSeconds * 1000;) {
     const due = ((performance.now() - start) / 1000) * writesPerSecond;
     for (; sent < due && pending.size < 500; sent += 1) {
       const from = performance.now();

@@ -48,7 +48,7 @@ export const dependencyPatches: readonly DependencyPatch[] = [
   },
   {
     name: 'undici',
-    version: '8.12.4',
+    version: '8.14.1',
     replaces: 'client-h2.js and lib/web with stubs, and esbuildDetection with a constant',
     hooks: [stubUndiciModules],
     // This omits the experimental HTTP parser, as in Node's own build.
@@ -56,9 +56,9 @@ export const dependencyPatches: readonly DependencyPatch[] = [
   },
   {
     name: '@kubernetes/client-node',
-    version: '2.0.2',
+    version: '2.0.3',
     replaces:
-      'the API clients, HTTP stack and auth providers that config.js imports with stubs, and login.ts replaces its private execAuth.execFn',
+      'the API clients, HTTP stack and OIDC provider that config.js imports with stubs, and login.ts replaces its private execAuth.execFn',
     hooks: [stubKubernetesImports],
   },
   {
@@ -132,10 +132,10 @@ function stubUndiciModules({ onLoad }: PluginBuild): void {
 
 /**
  * Keeps only the kubeconfig and login code of the Kubernetes client. etcdoc uses neither the generated API clients nor
- * their HTTP stack, and kubectl has dropped the auth providers or etcdoc does not refresh them.
+ * their HTTP stack, and it does not refresh OIDC tokens.
  */
 function stubKubernetesImports({ onResolve, onLoad }: PluginBuild): void {
-  const unused = /^(undici|\.\/(gen\/index|middleware|(azure|gcp|oidc)_auth)\.js)$/;
+  const unused = /^(undici|\.\/(gen\/index|middleware|oidc_auth)\.js)$/;
   onResolve({ filter: unused }, ({ importer }) =>
     importer.endsWith('/@kubernetes/client-node/dist/config.js')
       ? { path: 'unused', namespace: 'kubernetes' }
@@ -143,8 +143,12 @@ function stubKubernetesImports({ onResolve, onLoad }: PluginBuild): void {
   );
   // The build fails if a later version imports a name that is not listed here.
   const names = [
-    ...['AzureAuth', 'GoogleCloudPlatformAuth', 'OpenIDConnectAuth'],
-    ...['Agent', 'ProxyAgent', 'ServerConfiguration', 'createConfiguration', 'setHeaderMiddleware'],
+    'OpenIDConnectAuth',
+    'Agent',
+    'ProxyAgent',
+    'ServerConfiguration',
+    'createConfiguration',
+    'setHeaderMiddleware',
   ];
   onLoad({ filter: /.*/, namespace: 'kubernetes' }, () => ({
     contents: `class Unused { isAuthProvider() { return false; } } export { ${names.map((name) => `Unused as ${name}`)} };`,

@@ -1,29 +1,24 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, lstatSync, mkdirSync, rmSync, symlinkSync } from 'node:fs';
+import { existsSync, lstatSync, mkdirSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 
 // npm runs this after `npm ci` and before packing, which includes installs from git.
-// It is JavaScript because it must run on any Node.js version.
+// It is JavaScript, so that an older Node.js gets as far as the error about its version.
 
 const { npm_config_global: global, npm_config_global_prefix: prefix = '' } = process.env;
 const isClone = basename(process.cwd()).startsWith('git-clone');
 const run = (file, ...args) => execFileSync(file, args, { stdio: 'inherit' });
 
+if (Number.parseInt(process.versions.node, 10) < 26) {
+  console.error(`etcdoc needs Node.js 26 or later, but this is ${process.versions.node}.`);
+  process.exit(1);
+}
 if (isClone && global === 'true' && !existsSync('node_modules')) prepareClone();
 // There is nothing to do without the dev dependencies.
 if (existsSync('node_modules/patch-package')) {
-  linkNode();
-  const node = existsSync('node_modules/.bin/node') ? 'node_modules/.bin/node' : process.execPath;
-  run(node, 'node_modules/patch-package/index.js');
+  run(process.execPath, 'node_modules/patch-package/index.js');
   // The image build installs dependencies before it copies the sources.
-  if (existsSync('src')) run(node, 'scripts/build/main.ts');
-}
-
-/** npm 10 deletes this link when it skips the Node.js of the other architecture, whose command has the same name. */
-function linkNode() {
-  const target = `node-${process.platform}-${process.arch}/bin/node`;
-  if (existsSync('node_modules/.bin/node') || !existsSync(`node_modules/${target}`)) return;
-  symlinkSync(`../${target}`, 'node_modules/.bin/node');
+  if (existsSync('src')) run(process.execPath, 'scripts/build/main.ts');
 }
 
 /**

@@ -79,6 +79,6 @@ export const bundleOptions = {
 export const programOptions = {
   ...bundleOptions,
   plugins: [...bundleOptions.plugins, lazyBuiltins],
-  target: 'node22',
+  target: 'node26',
   banner: { js: banner },
 } satisfies BuildOptions;

@@ -135,8 +135,7 @@ export function concludeUnknown(summary: string): Omit<DiagnosticResult<never>, 
 
 /** Returns undefined if canceled. A quick diagnostic reports no progress and returns a plain promise. */
 export type PendingConclusion<Data> =
-  | AsyncGenerator<Progress, Conclusion<Data> | undefined>
-  | Promise<Conclusion<Data> | undefined>;
+  AsyncGenerator<Progress, Conclusion<Data> | undefined> | Promise<Conclusion<Data> | undefined>;
 
 /** Yields the progress events of a run, followed by its result. */
 export async function* streamEvents<Data>(

@@ -27,7 +27,7 @@ export async function createAtomicFile(path: string, { replace }: { readonly rep
   let buffered = 0;
   let unsynced = 0;
   const flush = async () => {
-    for (let offset = 0; offset < buffered; )
+    for (let offset = 0; offset < buffered;)
       offset += (await file.write(buffer, offset, buffered - offset)).bytesWritten;
     unsynced += buffered;
     buffered = 0;
@@ -40,7 +40,7 @@ export async function createAtomicFile(path: string, { replace }: { readonly rep
     /** Temporary files of other runs that could still be writing. Those of dead processes have been removed. */
     leftovers,
     write: async (bytes: Uint8Array) => {
-      for (let offset = 0; offset < bytes.length; ) {
+      for (let offset = 0; offset < bytes.length;) {
         const chunk = bytes.subarray(offset, offset + buffer.length - buffered);
         buffer.set(chunk, buffered);
         buffered += chunk.length;

@@ -2,7 +2,7 @@ import { globSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
 import { runProgram } from '../../lab/program/program.ts';
 import { shortenNamesInText } from '../../src/model/view/short-names.ts';
@@ -29,7 +29,7 @@ test.each(globSync('test/**/*.ndjson.gz'))('top, check, report and inspect agree
   const edges = frames.filter(({ diagnosis }, index) =>
     [frames[index - 1], frames[index + 1]].some((other) => other && other.diagnosis.badge !== diagnosis.badge),
   );
-  const [frame] = fc.sample(fc.noBias(fc.constantFrom(...edges, frames.at(-1))), 1);
+  const [frame] = await fc.sample(fc.noBias(fc.constantFrom(...edges, frames.at(-1))), { numRuns: 1 });
   const last = lines.findIndex((line) => JSON.parse(line).sample?.at === Date.parse(frame.at));
   writeFileSync(file, `${lines.slice(0, last + 1).join('\n')}\n`);
 

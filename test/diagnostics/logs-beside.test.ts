@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { writeHostFile } from '../../lab/hosts/write-host.ts';
 import { makeHealthyView } from '../../lab/samples/views.ts';
@@ -130,7 +130,7 @@ describe('the exit reason', () => {
     expect(result?.data).toMatchObject({ endings: [{ id: 'out-of-memory', exitCode: 137, at: ago(60) }, once, once] });
   });
 
-  test('always has an integer exit code', () => {
+  test('always has an integer exit code', async () => {
     const whole = fc.constantFrom(makeOomKillLine(1), 'etcd.service: Main process exited, code=killed, status=9/KILL');
     const damaged = fc
       .tuple(whole, fc.nat(150), fc.string())
@@ -139,7 +139,7 @@ describe('the exit reason', () => {
       lines
         .map((text) => parseServiceEvent({ text }))
         .every((news) => news?.type !== 'exit' || Number.isInteger(news.report.exitCode));
-    fc.assert(fc.property(fc.array(damaged), hasIntegerExitCodes));
+    await fc.assert(fc.property(fc.array(damaged), hasIntegerExitCodes));
   });
 });
 

@@ -1,6 +1,6 @@
 import { readFileSync, symlinkSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { compressWith, createArchive } from '../../lab/files/file-formats.ts';
 import { makeHealthyView } from '../../lab/samples/views.ts';
@@ -137,7 +137,7 @@ describe('--since', () => {
     expect((await diagnoseLogs(long, { since: { seconds: 95_000 } })).data).toMatchObject({ lines: 95_001 });
   });
 
-  test('loses no piped lines in any order, and reports where counting began', () => {
+  test('loses no piped lines in any order, and reports where counting began', async () => {
     const large = 'x'.repeat(3_000_000);
     const isWindowCorrect = (times: readonly number[], span: number) => {
       const taken: number[] = [];
@@ -154,7 +154,7 @@ describe('--since', () => {
       expect(taken.filter(isWanted).toSorted()).toEqual(times.filter(isWanted).toSorted());
       expect([taken.length + dropped, taken.filter((one) => one < from)]).toEqual([times.length, []]);
     };
-    fc.assert(fc.property(fc.array(fc.nat(99), { minLength: 7 }), fc.nat(99), isWindowCorrect), { numRuns: 10 });
+    await fc.assert(fc.property(fc.array(fc.nat(99), { minLength: 7 }), fc.nat(99), isWindowCorrect), { numRuns: 10 });
   });
 
   test.each([
@@ -172,8 +172,10 @@ describe('--since', () => {
     expect(() => asSince('--since')(text)).toThrow(/^--since: /),
   );
 
-  test('accepts any timestamp as printed', () => {
+  test('accepts any timestamp as printed', async () => {
     const date = fc.date({ min: new Date(0), max: new Date(4e12), noInvalidDate: true });
-    fc.assert(fc.property(date, (one) => void expect(asSince('')(one.toISOString())).toEqual({ at: one.getTime() })));
+    await fc.assert(
+      fc.property(date, (one) => void expect(asSince('')(one.toISOString())).toEqual({ at: one.getTime() })),
+    );
   });
 });

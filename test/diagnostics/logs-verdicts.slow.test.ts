@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { alarmsNotChecked } from '../../src/diagnostics/logs.ts';
 import {
@@ -216,7 +216,7 @@ describe('the headline', () => {
       'leader failed to send out heartbeat on time',
     ];
     return fc.assert(
-      fc.asyncProperty(fc.array(fc.constantFrom(...effects), { maxLength: 60, size: 'max' }), async (messages) => {
+      fc.property(fc.array(fc.constantFrom(...effects), { maxLength: 60, size: 'max' }), async (messages) => {
         const log = messages.map((message) => makeWarning(1, message, { took: '3s' })).join('') + makeSlowFsyncLine(2);
         expect((await diagnoseLogs(log)).summary).toMatch(/^slow fdatasync once/);
       }),

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { levelRank } from '../../src/model/core/severity.ts';
 import { makeRoutineLine, makeTempDirectory } from '../diagnostics/log-files.ts';
@@ -49,7 +49,7 @@ const foreignText = (list: typeof formats) =>
 
 test('text that never names etcd is never a warning', () =>
   fc.assert(
-    fc.asyncProperty(foreignText([...formats, ...lookalikes]), async (text) => {
+    fc.property(foreignText([...formats, ...lookalikes]), async (text) => {
       expect(summarize(await inspectText(text))).toMatch(/^unknown/);
     }),
   ));
@@ -69,7 +69,7 @@ test('unrelated text never improves a verdict', () => {
   );
   const input = fc.constantFrom(...files.filter(({ length }) => length < 20_000), ...decisive, 'etcd failed to start');
   return fc.assert(
-    fc.asyncProperty(input, foreignText(formats), foreignText(formats), async (text, before, after) => {
+    fc.property(input, foreignText(formats), foreignText(formats), async (text, before, after) => {
       const [alone, padded] = [await inspectText(`${text}\n`), await inspectText(`${before}\n${text}\n\n${after}`)];
       expect(levelRank[padded.level]).toBeGreaterThanOrEqual(levelRank[alone.level]);
     }),
@@ -93,8 +93,8 @@ test('a decisive message is critical in any sentence', () => {
   const after = fc.constantFrom('', ', can you help?', ' and it will not stop.', ' (DB SIZE 2 GB)');
   const context = fc.constantFrom('', healthyStatus, makeRoutineLine(0).repeat(30));
   return fc.assert(
-    fc.asyncProperty(context, before, fc.constantFrom(...decisive), after, async (healthy, ...sentence) => {
-      expect(summarize(await inspectText(`${healthy}\n${sentence.join('')}\n`))).toMatch(/^critical/);
+    fc.property(context, before, fc.constantFrom(...decisive), after, async (healthy, start, error, end) => {
+      expect(summarize(await inspectText(`${healthy}\n${start}${error}${end}\n`))).toMatch(/^critical/);
     }),
   );
 });

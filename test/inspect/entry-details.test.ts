@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { encodeMessage, type Field } from '../../lab/clients/protobuf.ts';
 import { decodeRequestDetails } from '../../src/inspect/entries/request-details.ts';

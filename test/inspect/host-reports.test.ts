@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { makeRoutineLine, makeStartupLines, makeTempDirectory, toLogTime } from '../diagnostics/log-files.ts';
 import { inspect } from './inspect-paths.ts';
@@ -87,21 +87,16 @@ const routine = [
 
 test.each(failures)('a failure is quoted unless etcd outlived it: %s', (failure) =>
   fc.assert(
-    fc.asyncProperty(
-      fc.integer({ min: 10, max: 9000 }),
-      fc.subarray(routine),
-      fc.nat(2),
-      async (gap, noise, layout) => {
-        const assessAt = (seconds: number) => {
-          const host = journal(seconds, failure) + noise.map((text) => journal(gap, text)).join('');
-          return assess(...([[etcdLog() + host], [host + etcdLog()]][layout] ?? [host, etcdLog()]));
-        };
-        const after = await assessAt(gap);
-        expect(after).toMatch(/^warning/);
-        expect(after).toContain(failure.slice(-20, -1));
-        expect(await assessAt(-gap)).toMatch(/^ok/);
-      },
-    ),
+    fc.property(fc.integer({ min: 10, max: 9000 }), fc.subarray(routine), fc.nat(2), async (gap, noise, layout) => {
+      const assessAt = (seconds: number) => {
+        const host = journal(seconds, failure) + noise.map((text) => journal(gap, text)).join('');
+        return assess(...([[etcdLog() + host], [host + etcdLog()]][layout] ?? [host, etcdLog()]));
+      };
+      const after = await assessAt(gap);
+      expect(after).toMatch(/^warning/);
+      expect(after).toContain(failure.slice(-20, -1));
+      expect(await assessAt(-gap)).toMatch(/^ok/);
+    }),
     { numRuns: 4 },
   ),
 );

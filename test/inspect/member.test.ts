@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
 import { inspectPath } from '../../src/inspect/inspect.ts';
 import { assessInspection } from '../../src/inspect/model/assess.ts';
@@ -230,7 +230,7 @@ test('no WAL content crashes the process', async () => {
   const whole = readFileSync(path);
   const change = fc.record({ at: fc.nat(whole.length - 1), byte: fc.nat(255) });
   await fc.assert(
-    fc.asyncProperty(fc.array(change, { minLength: 1, maxLength: 20 }), async (changes) => {
+    fc.property(fc.array(change, { minLength: 1, maxLength: 20 }), async (changes) => {
       const broken = Buffer.from(whole);
       for (const { at, byte } of changes) broken[at] = byte;
       writeFileSync(path, broken);

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { inspect } from 'node:util';
 import { gunzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { formatSavedDetails } from '../../src/inspect/report/saved-report.ts';
 import { assessSavedOutput } from '../../src/inspect/saved/assess.ts';
@@ -176,9 +176,9 @@ test('every 64-bit id is read exactly', () =>
     }),
   ));
 
-test('damaged output never throws or hides an alarm in another file', () => {
+test('damaged output never throws or hides an alarm in another file', async () => {
   const texts = fc.constantFrom(slowPage, ...Object.values(outputs));
-  fc.assert(
+  await fc.assert(
     fc.property(texts, fc.nat(), fc.nat(20), fc.string(), (text, position, removed, inserted) => {
       const at = position % (text.length + 1);
       const damaged = text.slice(0, at) + inserted + text.slice(at + removed);

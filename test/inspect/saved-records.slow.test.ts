@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { isLikelySavedOutput } from '../../src/inspect/saved/detect.ts';
 import { parseSavedFiles } from '../../src/inspect/saved/parse-file.ts';

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, afterEach, describe, expect, test, vi } from 'vitest';
 import { compressors, compressWith, createArchive } from '../../lab/files/file-formats.ts';
 import { inspectPath } from '../../src/inspect/inspect.ts';
@@ -85,7 +85,7 @@ describe.each(Object.entries(packings))('a snapshot in %s', (_, pack) => {
 test('a mutated compressed snapshot is either reported as damaged or has a valid checksum', async () => {
   const bytes = gzipSync(snapshot);
   await fc.assert(
-    fc.asyncProperty(fc.integer({ min: 10, max: bytes.length - 1 }), fc.nat(255), async (at, byte) => {
+    fc.property(fc.integer({ min: 10, max: bytes.length - 1 }), fc.nat(255), async (at, byte) => {
       const { level, inspection } = await assessBytes(Buffer.from(bytes).fill(byte, at, at + 1));
       if (level !== 'critical') expect(inspection).toMatchObject({ database: { checksum: 'right', keys: 40 } });
     }),

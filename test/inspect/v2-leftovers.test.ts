@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { encodeMessage } from '../../lab/clients/protobuf.ts';
 import { crc32c } from '../../src/collector/etcd-files/crc32c.ts';
@@ -24,7 +24,7 @@ test.each([
   expect(parseV2Store(encodeSnapshot(children))).toEqual({ hasKeys, hasAuthDirectories });
 });
 
-test('a damaged snapshot never counts as free of keys', () => {
+test('a damaged snapshot never counts as free of keys', async () => {
   const file = encodeSnapshot({ 1: makeDirectoryNode({ key: {} }) });
   const isClean = (bytes: Uint8Array) => {
     try {
@@ -33,7 +33,7 @@ test('a damaged snapshot never counts as free of keys', () => {
       return false;
     }
   };
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.nat(file.length - 1),
       fc.nat(255),
@@ -42,7 +42,7 @@ test('a damaged snapshot never counts as free of keys', () => {
   );
 });
 
-test('distinguishes v2 client requests from internal and v3 requests', () => {
+test('distinguishes v2 client requests from internal and v3 requests', async () => {
   const encodeV2 = (method: string, path: string) =>
     encodeMessage([
       [1, 7],
@@ -51,7 +51,7 @@ test('distinguishes v2 client requests from internal and v3 requests', () => {
       [5, 1],
     ]);
   expect(classifyV2Request(encodeV2('PUT', '/0/members/8e9e/attributes'))).toBe('internal');
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.constantFrom('PUT', 'QGET', 'SYNC'),
       fc.string(),

@@ -11,7 +11,7 @@ const ignored = readFileSync('.dockerignore', 'utf8')
 test('both base images are fully qualified build args, to allow a digest or mirror', () => {
   const given = instructions.filter(({ name }) => name === 'ARG').slice(0, 2);
   expect(given.map(({ text }) => text)).toEqual([
-    expect.stringMatching(/^NODE_IMAGE=docker\.io\/library\/node:24-\S+$/),
+    expect.stringMatching(/^NODE_IMAGE=docker\.io\/library\/node:26-\S+$/),
     expect.stringMatching(/^RUNTIME_IMAGE=gcr\.io\/distroless\/base-nossl-\S+:nonroot$/),
   ]);
   expect(build?.from.words).toEqual(['--platform=$BUILDPLATFORM', '$NODE_IMAGE', 'AS', 'build']);

@@ -1,6 +1,6 @@
 // @module-tag safety
 
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { startMachines } from '../../lab/hosts/machines.ts';
 import { generateScenario, type Scenario } from '../../lab/seeded-scenario.ts';

@@ -1,5 +1,5 @@
 import { globSync, readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { clean, cleanAscii } from '../../src/text/clean.ts';
 import { measureWidth } from '../../src/text/width.ts';
@@ -25,8 +25,8 @@ test.each([
   expect(clean(from)).toBe(to);
 });
 
-test('strips all control, reordering and invisible characters', () => {
-  fc.assert(
+test('strips all control, reordering and invisible characters', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'binary' }), (text) => {
       const shown = clean(text);
       expect(shown).not.toMatch(/[\p{C}\p{Zl}\p{Zp}\p{M}]/u);
@@ -36,8 +36,8 @@ test('strips all control, reordering and invisible characters', () => {
   );
 });
 
-test('an ASCII terminal gets printable ASCII, one column per character', () => {
-  fc.assert(
+test('an ASCII terminal gets printable ASCII, one column per character', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'binary' }), (text) => {
       const shown = cleanAscii(text);
       expect(shown).toMatch(/^[\x20-\x7e]*$/);

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { redactLogText } from '../../src/text/redact-log.ts';
 import { measureCpuSeconds } from '../cpu-time.ts';
@@ -8,23 +8,26 @@ import { embedUnlabeled, labeledForms, unlabeledSecrets } from './planted-secret
 const escapeTimes = (text: string, times: number): string =>
   times === 0 ? text : escapeTimes(JSON.stringify(text), times - 1);
 
-test.each(labeledForms.map((form) => [form('SECRET'), form] as const))('removes the secret from %j', (_, form) => {
-  const secrets = fc.stringMatching(/^zq[a-zA-Z0-9_]{6,14}$/);
-  const prefixes = fc.constantFrom('', 'panic: ', 'failed to apply "x": ', 'token="other" ');
-  fc.assert(
-    fc.property(secrets, prefixes, fc.integer({ min: 0, max: 2 }), (secret, prefix, depth) => {
-      expect(redactLogText(escapeTimes(prefix + form(secret), depth))).not.toContain(secret);
-    }),
-    { numRuns: 30 },
-  );
-});
+test.each(labeledForms.map((form) => [form('SECRET'), form] as const))(
+  'removes the secret from %j',
+  async (_, form) => {
+    const secrets = fc.stringMatching(/^zq[a-zA-Z0-9_]{6,14}$/);
+    const prefixes = fc.constantFrom('', 'panic: ', 'failed to apply "x": ', 'token="other" ');
+    await fc.assert(
+      fc.property(secrets, prefixes, fc.integer({ min: 0, max: 2 }), (secret, prefix, depth) => {
+        expect(redactLogText(escapeTimes(prefix + form(secret), depth))).not.toContain(secret);
+      }),
+      { numRuns: 30 },
+    );
+  },
+);
 
 test.each(unlabeledSecrets)('removes %s without a label', (secret) => {
   expect(redactLogText(embedUnlabeled(secret))).toMatch(/^cannot decode (?:\[\]byte)?\[?\.\.\.(?:\]|: EOF)$/);
 });
 
-test('removes any line of a private key', () => {
-  fc.assert(
+test('removes any line of a private key', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ minLength: 48, maxLength: 48 }), (bytes) => {
       // The generator favors small numbers, but the bytes of a key are uniformly distributed.
       const line = createHash('sha384').update(bytes).digest('base64');

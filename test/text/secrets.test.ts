@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { createProgram } from '../../src/cli/command-line.ts';
 import { findSecretArguments } from '../../src/cli/options/secret-arguments.ts';
@@ -58,7 +58,7 @@ test.each([
 
 const program = createProgram();
 
-test('finds a misplaced password before and after any command', () => {
+test('finds a misplaced password before and after any command', async () => {
   const slips = fc.constantFrom(
     ...['--passwrd=PW', '--passwrd PW', '-password=PW', '--password:PW', '\u2013password PW', '\u2014password=PW'],
     ...['--usr root:PW', '--user=root PW', '--user root -- PW', '--user root -v PW', '--password my PW', '-pPW'],
@@ -66,7 +66,7 @@ test('finds a misplaced password before and after any command', () => {
   );
   const commands = fc.constantFrom(...program.commands.map((command) => command.name()));
   const passwords = fc.stringMatching(/^[A-Z]{2}\d[!-~]{5,20}$/);
-  fc.assert(
+  await fc.assert(
     fc.property(slips, commands, passwords, fc.boolean(), (slip, command, password, isCommandFirst) => {
       const words = slip.split(' ').map((word) => word.replace('PW', () => password));
       const secrets = findSecretArguments(isCommandFirst ? [command, ...words] : [...words, command], program, {});

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { clean } from '../../src/text/clean.ts';
 import { fitText, measureWidth } from '../../src/text/width.ts';
@@ -23,8 +23,8 @@ test('truncates at a character boundary and adds a marker', () => {
   expect(fitText('cp-1', 3, 'left', '')).toBe('cp-');
 });
 
-test('any sanitized text is fitted to the exact width', () => {
-  fc.assert(
+test('any sanitized text is fitted to the exact width', async () => {
+  await fc.assert(
     fc.property(
       fc.string({ unit: 'binary' }),
       fc.integer({ min: 0, max: 60 }),

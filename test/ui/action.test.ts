@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { makeClusterView, makeMemberView } from '../../lab/samples/views.ts';
 import { planDefragmentation } from '../../src/actions/model/defrag.ts';
@@ -127,9 +127,9 @@ test('the key runs the action that the first step offers', () => {
   expect(findSuggestedAction(['look at the disk', etcdctl(other, 'member remove', '8e9e')])).toBeUndefined();
 });
 
-test('the action page fills its area exactly for any member name', () => {
+test('the action page fills its area exactly for any member name', async () => {
   if (!isPlan(plan)) throw new Error('there is a plan');
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.integer({ min: 20, max: 220 }),
       fc.integer({ min: 2, max: 60 }),

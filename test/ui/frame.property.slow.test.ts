@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import {
   makeBreach,
@@ -103,8 +103,8 @@ function buildTestFrame({ view, columns, rows, glyphs, message, ...state }: Fram
   return makeFrame(view, { columns, rows, look: { glyphs, colors: 'none' }, state: { ...state, ...messageState } });
 }
 
-test('a frame fits its terminal, no pane fails, and untrusted text injects no control sequence', () => {
-  fc.assert(
+test('a frame fits its terminal, no pane fails, and untrusted text injects no control sequence', async () => {
+  await fc.assert(
     fc.property(frameInput, (parts) => {
       const frame = buildTestFrame(parts);
       // Without colors, the screen's only sequences are bold and inverse.

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { parseConfig } from '../../src/cli/options/parse-config.ts';
 import { colorChoices, glyphChoices } from '../../src/model/core/option-values.ts';
@@ -40,8 +40,8 @@ const hostSettings: fc.Arbitrary<Pick<Host, 'intervalSeconds' | 'config'>> = fc.
   }),
 });
 
-test('a view saved in the config file is restored at startup', () => {
-  fc.assert(
+test('a view saved in the config file is restored at startup', async () => {
+  await fc.assert(
     fc.property(savedStates, hostSettings, (changes, host) => {
       const left: UiState = { ...initialState, ...changes, filter: 'cp', zoomed: true };
       const text = formatViewConfig(captureView(left, host)).join('\n');

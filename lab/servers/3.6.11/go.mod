@@ -1,7 +1,7 @@
 // Third-party modules have the same versions as in ../3.6, so that both builds share Go's cache.
 module etcdoc.test/etcd-3.6.11
 
-go 1.26.0
+go 1.27.0
 
 tool go.etcd.io/etcd/server/v3
 

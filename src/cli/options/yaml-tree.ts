@@ -12,9 +12,7 @@ import { findSecrets, noteSecrets } from '../../text/secrets.ts';
 
 /** A YAML value whose scalars are all still strings. */
 export type YamlNode =
-  | YamlScalar
-  | { readonly items: readonly YamlEntry[] }
-  | { readonly entries: readonly YamlEntry[] };
+  YamlScalar | { readonly items: readonly YamlEntry[] } | { readonly entries: readonly YamlEntry[] };
 
 export type YamlScalar = {
   readonly text: string;

@@ -35,7 +35,7 @@ export function createPrinter(write: WriteBytes) {
     },
     /** Waits up to `timeoutMs` per chunk. Returns the error message, if any. A closed pipe is not an error. */
     finish: async (timeoutMs: number) => {
-      for (let before = -1; before < chunks; ) {
+      for (let before = -1; before < chunks;) {
         before = chunks;
         if (await waitAtMost(lastWrite, timeoutMs)) return failure?.closed === false ? failure.reason : undefined;
       }
@@ -81,7 +81,7 @@ export function isOutputFile(): boolean {
 /** Bypasses the stream, which can silently write only a part when the disk is full. */
 async function writeToFile(bytes: Buffer): Promise<WriteFailure | undefined> {
   try {
-    for (let written = 0; written < bytes.length; ) written += writeSync(process.stdout.fd, bytes, written);
+    for (let written = 0; written < bytes.length;) written += writeSync(process.stdout.fd, bytes, written);
     return undefined;
   } catch (error) {
     return { closed: false, reason: describeWriteError(error) };

@@ -3,11 +3,10 @@ import { UsageError } from '../../text/errors.ts';
 
 export const version: string = manifest.version;
 
-const [minMajor, minMinor] = [22, 19];
+const minimumMajor = 26;
 
-/** The network code does not run on older versions of Node. */
+/** The bundle is built for this version of Node.js, and is not tested on older ones. */
 export function checkNodeVersion(current: string = process.versions.node): void {
-  const [major = 0, minor = 0] = current.split('.').map(Number);
-  if (major > minMajor || (major === minMajor && minor >= minMinor)) return;
-  throw new UsageError(`Node ${current} is too old`, `run etcdoc with Node ${minMajor}.${minMinor} or later`);
+  if (Number.parseInt(current, 10) >= minimumMajor) return;
+  throw new UsageError(`Node ${current} is too old`, `run etcdoc with Node ${minimumMajor} or later`);
 }

@@ -6,9 +6,7 @@ import { decodeText } from '../../system/input/text.ts';
 import { tryOr } from '../../system/try-or.ts';
 
 export type HostReadFailure =
-  | { readonly state: 'absent' }
-  | { readonly state: 'denied' }
-  | { readonly state: 'unusable'; readonly reason: string };
+  { readonly state: 'absent' } | { readonly state: 'denied' } | { readonly state: 'unusable'; readonly reason: string };
 export type FileRead = { readonly state: 'text'; readonly text: string } | HostReadFailure;
 
 /** Reads the host's file system. Takes paths as the host sees them, wherever its root is mounted. */
@@ -107,7 +105,7 @@ const maxSymlinks = 40;
 function resolveInRoot(root: string, path: string): string {
   const resolved: string[] = [];
   const pending = splitPath(path).reverse();
-  for (let links = 0; ; ) {
+  for (let links = 0; ;) {
     const part = pending.pop();
     if (part === undefined) return join(root, ...resolved);
     if (part === '..') {

@@ -112,7 +112,7 @@ export function detectTornRecord(path: string, offset: number): 'torn' | 'length
 }
 
 function hasZeroedSector(data: Buffer, offset: number): boolean {
-  for (let from = 0; from < data.length; ) {
+  for (let from = 0; from < data.length;) {
     const to = from + sectorBytes - ((offset + from) % sectorBytes);
     if (data.subarray(from, to).every((byte) => byte === 0)) return true;
     from = to;

@@ -88,7 +88,7 @@ const halfPageBytes = 2048;
 function readText(handle: number, hasShortLines = true): string | undefined {
   try {
     let text = '';
-    for (let position = 0; position <= maxTextBytes; ) {
+    for (let position = 0; position <= maxTextBytes;) {
       const count = readSync(handle, buffer, 0, buffer.length, position);
       text += buffer.toString('utf8', 0, count);
       if (count === 0 || (hasShortLines && count < halfPageBytes)) return text;

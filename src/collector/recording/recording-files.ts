@@ -34,7 +34,7 @@ export async function* openRecordingFiles(path: string): AsyncGenerator<Recordin
 
 async function* openInOrder(path: string, parts: readonly PartLocation[]): AsyncGenerator<RecordingFile, void> {
   // An archive is reopened only if its files are out of order.
-  for (let next = 0; next < parts.length; ) {
+  for (let next = 0; next < parts.length;) {
     const [from, before] = [parts[next]?.path ?? path, next];
     let index = 0;
     for await (const content of openContents(from)) {

@@ -1,6 +1,6 @@
 import type { X509Certificate } from 'node:crypto';
 import { connect as connectTcp, isIP, type Socket } from 'node:net';
-import { checkServerIdentity, connect as connectTls, type TLSSocket } from 'node:tls';
+import { checkServerIdentity, connect as connectTls, TLSSocket } from 'node:tls';
 import { startDeadline } from '../../system/deadline.ts';
 import { createDnsLookup } from '../../system/host-addresses.ts';
 import { getUrlPort, isLoopback, stripBrackets } from '../../util/address.ts';
@@ -57,7 +57,7 @@ export function openSocket(url: URL, options: OpenSocketOptions): Promise<Opened
     const onClose = () => fail(new EtcdError('reset', describeEarlyClose(url)));
     const onError = (error: NodeJS.ErrnoException) => (error.code === 'ECONNRESET' ? onClose() : fail(error));
     const onReady = () => {
-      const certificate = 'getPeerX509Certificate' in socket ? socket.getPeerX509Certificate() : undefined;
+      const certificate = socket instanceof TLSSocket ? socket.getPeerX509Certificate() : undefined;
       const rejection = verifyServer(socket, url, tls, certificate);
       if (rejection !== undefined) return fail(rejection);
       settle();

@@ -114,7 +114,7 @@ function buildClientHello(host: string): Buffer {
 /** Splits items that consist of a header, a length and a body. An incomplete last item is dropped. */
 function splitItems(bytes: Buffer, headerBytes: number, lengthBytes: number) {
   const items: { readonly type: number | undefined; readonly body: Buffer }[] = [];
-  for (let offset = 0; offset + headerBytes + lengthBytes <= bytes.length; ) {
+  for (let offset = 0; offset + headerBytes + lengthBytes <= bytes.length;) {
     const start = offset + headerBytes + lengthBytes;
     const end = start + bytes.readUIntBE(offset + headerBytes, lengthBytes);
     if (end > bytes.length) break;

@@ -92,7 +92,7 @@ export function createFileSink(fd: number, retryMs = 1000): LineSink {
 
   async function writeAll(bytes: Buffer): Promise<void> {
     const { queue } = await findFileSystem(path);
-    for (let offset = 0; offset < bytes.length; ) {
+    for (let offset = 0; offset < bytes.length;) {
       try {
         offset += await queue.runEventually(path, () => threadCalls.write(fd, bytes.subarray(offset)));
       } catch {

@@ -72,7 +72,7 @@ export function resolveTrustedPath(host: HostFiles, path: string): string | unde
   };
   const pending = path.split('/');
   let resolved = '/';
-  for (let links = 0; links <= maxLinks && belongsToRoot(resolved); ) {
+  for (let links = 0; links <= maxLinks && belongsToRoot(resolved);) {
     const part = pending.shift();
     if (part === undefined) return host.path(resolved);
     const target = host.readLink(join(resolved, part));

@@ -27,7 +27,7 @@ export async function listNamespaces(fetchKeys: FetchKeys, groups: readonly KeyG
   const prefix = groups.find(({ resource }) => resource === 'namespaces')?.prefix;
   if (prefix === undefined) return [];
   const names: string[] = [];
-  for (let range = toPrefixRange(prefix); ; ) {
+  for (let range = toPrefixRange(prefix); ;) {
     const { keys, count } = await fetchKeys({ ...range, limit: namesPerPage, want: 'keys' });
     for (const { key } of keys) names.push(decodeUtf8(key).slice(prefix.length));
     const last = keys.at(-1);

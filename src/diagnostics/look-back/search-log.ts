@@ -67,7 +67,7 @@ async function* readBackward(path: string): AsyncGenerator<Buffer, void> {
   using file = toDisposable(await guardedFs.open(path));
   const { size } = await file.stat();
   const buffer = Buffer.allocUnsafe(Math.min(size, chunkBytes));
-  for (let end = size; end > 0; ) {
+  for (let end = size; end > 0;) {
     const start = Math.max(0, end - buffer.length);
     const bytes = buffer.subarray(0, await file.read(buffer.subarray(0, end - start), start));
     const skipped = start === 0 ? 0 : bytes.indexOf('\n') + 1;
@@ -79,7 +79,7 @@ async function* readBackward(path: string): AsyncGenerator<Buffer, void> {
 function findLines(chunk: Buffer, phrases: readonly string[]): readonly string[] {
   const lines = new Map<number, string>();
   for (const phrase of phrases) {
-    for (let index = chunk.indexOf(phrase); index >= 0; ) {
+    for (let index = chunk.indexOf(phrase); index >= 0;) {
       const start = chunk.lastIndexOf('\n', index) + 1;
       const end = chunk.indexOf('\n', index);
       if (end < 0) break;

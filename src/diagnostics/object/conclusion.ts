@@ -57,8 +57,7 @@ export type ObjectDescription = {
 };
 
 export type ObjectData =
-  | ObjectDescription
-  | { readonly objects: readonly (ObjectDescription & Pick<ObjectReport, 'notes'>)[] };
+  ObjectDescription | { readonly objects: readonly (ObjectDescription & Pick<ObjectReport, 'notes'>)[] };
 
 export function reportObject(stored: StoredKey, showValue: boolean): ObjectReport {
   const description = describeObject(stored, showValue);

@@ -23,7 +23,7 @@ export function parseEtcdctlOutput(output: Buffer): readonly StoredKey[] {
   if (fromJson !== undefined) return fromJson;
   const keys: StoredKey[] = [];
   const hasKeys = isKeyStart(output);
-  for (let rest = output; rest.length > 0; ) {
+  for (let rest = output; rest.length > 0;) {
     const key = hasKeys ? takeLine(rest) : undefined;
     if (key !== undefined) rest = rest.subarray(key.length + 1);
     const length = measureObject(rest, hasKeys) ?? measureOtherValue(rest, key?.toString());

@@ -4,18 +4,12 @@ import { isRecord } from '../../util/json.ts';
 
 export type FieldMap = Readonly<Record<string, unknown>>;
 
-/** Node.js and Bun support both features, but the ES2024 types lack them. */
-const losslessJson = JSON as unknown as {
-  parse(text: string, revive: (key: string, value: unknown, context: { source?: string }) => unknown): unknown;
-  rawJSON(text: string): unknown;
-};
-
 export const narrowBigInt = (value: bigint): number | bigint =>
   Number.isSafeInteger(Number(value)) ? Number(value) : value;
 
 export function parseGoJson(text: string): unknown {
   if (!/\d{16}/.test(text)) return JSON.parse(text);
-  return losslessJson.parse(text, (_, value, { source = '' }) =>
+  return JSON.parse(text, (_, value, { source = '' }) =>
     typeof value === 'number' && /^-?\d+$/.test(source) ? narrowBigInt(BigInt(source)) : value,
   );
 }
@@ -54,7 +48,7 @@ export const encodeByteFields = (value: unknown): unknown =>
 
 /** JSON.stringify throws on a bigint. `T` is preserved as long as bigints occur only in fields of type `unknown`. */
 export const wrapBigInts = <T>(value: T): T =>
-  mapLeaves(value, (leaf) => (typeof leaf === 'bigint' ? losslessJson.rawJSON(String(leaf)) : leaf)) as T;
+  mapLeaves(value, (leaf) => (typeof leaf === 'bigint' ? JSON.rawJSON(String(leaf)) : leaf)) as T;
 
 export const strictUtf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 

@@ -76,7 +76,7 @@ function splitTitles(line: string): string[] {
   const titles: string[] = [];
   for (const group of line.split(/\s{2,}|\t/, maxColumns)) {
     const words = group.split(' ', 2 * maxColumns);
-    for (let isAfterUnknown = false; words.length > 0; ) {
+    for (let isAfterUnknown = false; words.length > 0;) {
       const length = [4, 3, 2, 1].find((count) => columnsByTitle.has(words.slice(0, count).join('')));
       const title = words.splice(0, length ?? 1).join('');
       if (length !== undefined || !isAfterUnknown) titles.push(title);

@@ -184,7 +184,7 @@ async function splitHead(bytes: AsyncIterable<Buffer>, signal: AbortSignal | und
   }
   const rest = readUntilFailure();
   const chunks: Buffer[] = [];
-  for (let length = 0; length < headBytes; ) {
+  for (let length = 0; length < headBytes;) {
     const next = await rest.next();
     if (next.done === true) break;
     chunks.push(next.value);

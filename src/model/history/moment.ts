@@ -100,7 +100,7 @@ export class Moment {
     // Samples are almost evenly spaced, so the first two probes usually find the answer.
     const guess =
       high - Math.round(((high - low) * seconds * 1000) / (this.mono - (moments[low - first]?.mono ?? from)));
-    for (let probe = guess; low < high; ) {
+    for (let probe = guess; low < high;) {
       const middle = probe >= low && probe < high ? probe : (low + high) >> 1;
       if ((moments[middle - first]?.mono ?? from) >= from) high = middle;
       else low = middle + 1;

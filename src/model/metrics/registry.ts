@@ -8,8 +8,6 @@ import { raftMetrics } from './registry/raft.ts';
 import { probeMetrics, requestMetrics } from './registry/requests.ts';
 import { databaseMetrics, diskMetrics } from './registry/storage.ts';
 
-export type { MetricEntry } from './registry/entry.ts';
-
 const entries = {
   ...diskMetrics,
   ...raftMetrics,

@@ -143,7 +143,7 @@ function createRenamer({ members }: Pick<ClusterView, 'members'>): Renamer | und
   const names = shortenNames(members.flatMap(({ sample: { name } }) => (name === '' ? [] : [name])));
   const long = [...names.keys()].filter((name) => names.get(name) !== name).toSorted((a, b) => b.length - a.length);
   if (long.length === 0) return undefined;
-  const alternatives = long.map((name) => name.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')).join('|');
+  const alternatives = long.map((name) => RegExp.escape(name)).join('|');
   const pattern = new RegExp(`(?<![\\w./@=-])(?:${alternatives})(?![\\w=-]|[.:]\\w)`, 'g');
   return (text) => text.replace(pattern, (name) => names.get(name) ?? name);
 }

@@ -55,7 +55,7 @@ function readFile(path: string, maxMiB: number): Buffer {
   const buffer = Buffer.allocUnsafe(clamp(file.bytes, pageBytes, 16 * pageBytes));
   const chunks: Buffer[] = [];
   // Files in /proc report a size of 0, so read until EOF.
-  for (let total = 0; ; ) {
+  for (let total = 0; ;) {
     const count = readSync(file.fd, buffer);
     if (count === 0) return Buffer.concat(chunks);
     total += count;

@@ -31,7 +31,7 @@ export async function createPrivateFile(path: string) {
   const fd = await run((calls) => calls.create(path));
   return {
     write: async (bytes: Buffer) => {
-      for (let offset = 0; offset < bytes.length; )
+      for (let offset = 0; offset < bytes.length;)
         offset += await run((calls) => calls.write(fd, bytes.subarray(offset)));
     },
     stat: () => run((calls) => calls.fstat(fd)),

@@ -54,7 +54,7 @@ function decodeMixedLines(text: string): string {
 function mapBlocks(text: string, transform: (block: string) => string): string {
   const lineEnd = /\r\r\n|\r\n?|\n/g;
   const blocks: string[] = [];
-  for (let start = 0; start < text.length; ) {
+  for (let start = 0; start < text.length;) {
     lineEnd.lastIndex = start + 65_536;
     const end = lineEnd.test(text) ? lineEnd.lastIndex : text.length;
     blocks.push(transform(text.slice(start, end)));

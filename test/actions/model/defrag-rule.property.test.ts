@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { parseDefragRule, toRuleVariables } from '../../../src/actions/model/defrag-rule.ts';
 
@@ -44,8 +44,8 @@ describe('any text', () => {
     fc.array(fc.constantFrom(...words)).map((parts) => parts.join('')),
   );
 
-  test('parses to an evaluable rule or an error with a position', () => {
-    fc.assert(
+  test('parses to an evaluable rule or an error with a position', async () => {
+    await fc.assert(
       fc.property(texts, (text) => {
         const rule = parseDefragRule(text);
         if ('matches' in rule) return typeof rule.matches(variables) === 'boolean';
@@ -102,8 +102,8 @@ describe('a printed syntax tree', () => {
     ),
   }));
 
-  test('evaluates like the original tree', () => {
-    fc.assert(
+  test('evaluates like the original tree', async () => {
+    await fc.assert(
       fc.property(condition, fc.constantFrom('', ' ', '\n', '/**/'), (tree, space) => {
         const text = formatTree(tree, space);
         fc.pre(text.length <= 1000);
@@ -116,8 +116,8 @@ describe('a printed syntax tree', () => {
     );
   });
 
-  test('is rejected if it yields a number', () => {
-    fc.assert(
+  test('is rejected if it yields a number', async () => {
+    await fc.assert(
       fc.property(number, (tree) => {
         const text = formatTree(tree, ' ');
         fc.pre(text.length <= 1000);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { readDefragSettings } from '../../../src/cli/options/defrag-settings.ts';
 import { parseConfig } from '../../../src/cli/options/parse-config.ts';
@@ -42,10 +42,10 @@ describe('parseThreshold', () => {
 
   const anyUnit = fc.constantFrom(...units);
 
-  test('reads what etcdoc prints, to the printed precision', () => {
+  test('reads what etcdoc prints, to the printed precision', async () => {
     const values = fc.double({ min: 0, max: 13, noNaN: true }).map((power) => 10 ** power);
     const scales: Partial<Record<Unit, number>> = { seconds: 1e-4, ratio: 1 };
-    fc.assert(
+    await fc.assert(
       fc.property(anyUnit, values, (unit, size) => {
         const value = unit === 'ratio' ? 0.1 + (size % 0.89) : size * (scales[unit] ?? 1);
         const parsed = parseThreshold(formatValue(value, unit), unit) ?? Number.NaN;
@@ -54,10 +54,10 @@ describe('parseThreshold', () => {
     );
   });
 
-  test('keeps plain numbers, and returns nothing negative or infinite for any text', () => {
+  test('keeps plain numbers, and returns nothing negative or infinite for any text', async () => {
     const plain = fc.double({ min: 0, noNaN: true, noDefaultInfinity: true });
     const texts = fc.stringMatching(/^[-\d.e ]{0,6}[a-zA-Z%/]{0,5}$/);
-    fc.assert(
+    await fc.assert(
       fc.property(anyUnit, plain, texts, (unit, value, text) => {
         expect(parseThreshold(String(value), unit)).toBe(value);
         const parsed = parseThreshold(text, unit) ?? 0;

@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { dump } from 'js-yaml';
 import { afterAll, describe, expect, test } from 'vitest';
 import { compressWith, textEncoders } from '../../../lab/files/file-formats.ts';
@@ -72,17 +72,17 @@ serve: { alertmanager: { urls: http://a, labels: { site: ${text} }, username: ${
     });
   });
 
-  test('any password serialized as YAML', () => {
+  test('any password serialized as YAML', async () => {
     const passwords = fc.string({ minLength: 1, unit: 'grapheme-ascii' }).filter((text) => text !== '\r');
-    fc.assert(
+    await fc.assert(
       fc.property(passwords, (password) => parse(dump({ etcd: { password } })).etcd?.password === password),
       { numRuns: 200 },
     );
   });
 
-  test('an unquoted password is preserved, marked as suspect or rejected, and never printed', () => {
+  test('an unquoted password is preserved, marked as suspect or rejected, and never printed', async () => {
     const signs = fc.string({ unit: fc.constantFrom(...'*&!@#%`|>[]{}"\':,?- \\'), maxLength: 3 });
-    fc.assert(
+    await fc.assert(
       fc.property(signs, signs, signs, (before, inside, after) => {
         const password = `${before}hunter${inside}zwei${after}`.trim();
         const text = `etcd:\n  password: ${password}\n  user: pin\n`;

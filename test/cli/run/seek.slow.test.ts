@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { formatRecording } from '../../../src/collector/recording/recorder.ts';
@@ -32,7 +32,7 @@ test.each([
   ['whose clock was set back', -hourMs],
 ])('in a recording %s, a seek gives the same screen as playing', async (_, stepMs) => {
   const content = samples.slice(0, 140).map((sample, number) => shiftSampleClock(sample, number < 80 ? 0 : stepMs));
-  const numbers = fc.sample(fc.nat(138), 10);
+  const numbers = await fc.sample(fc.nat(138), { numRuns: 10 });
   const clocks = content.map(({ at }) => formatClock(at));
   const targets = numbers.map((number) => clocks.lastIndexOf(clocks[number] ?? ''));
   const dropFooter = (text: string) => text.trimEnd().split('\n').slice(0, -1);

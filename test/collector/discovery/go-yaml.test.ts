@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { dump } from 'js-yaml';
 import { expect, test } from 'vitest';
 import { YamlSyntaxError } from '../../../src/collector/discovery/go-yaml/cursor.ts';
@@ -50,10 +50,10 @@ const syntax = fc.string({
   maxLength: 30,
 });
 
-test('reads what YAML and JSON writers produce', () => {
+test('reads what YAML and JSON writers produce', async () => {
   const scalar = fc.oneof(syntax, fc.integer(), fc.boolean());
   const mapping = fc.dictionary(syntax, fc.oneof(scalar, fc.array(scalar)));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.record({ mapping, list: fc.array(mapping, { maxLength: 2 }) }), (value) => {
       for (const text of [dump(value, { lineWidth: 20 }), JSON.stringify(value, null, 1)])
         expect(parseGoYaml(text)).toEqual(value);
@@ -61,8 +61,8 @@ test('reads what YAML and JSON writers produce', () => {
   );
 });
 
-test('throws only syntax errors, which never quote the text', () => {
-  fc.assert(
+test('throws only syntax errors, which never quote the text', async () => {
+  await fc.assert(
     fc.property(syntax, (text) => !readError(`a:${text}`).includes('secret')),
     { numRuns: 2000 },
   );

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { removeAtExit } from '../../../lab/children.ts';
 import { writeHostFile } from '../../../lab/hosts/write-host.ts';
@@ -24,7 +24,7 @@ test('etcdoc parses units the same way as systemd', skipFor(isolationSkipReason)
   removeAtExit(tree);
   mkdirSync(join(tree, 'run'), { recursive: true });
   writeHostFile(join(tree, program), script);
-  const units = fc.sample(arbitraryUnitFiles, { numRuns: 150 });
+  const units = await fc.sample(arbitraryUnitFiles, { numRuns: 150 });
   const placed = (text: string) => text.replaceAll('PROGRAM', program).replaceAll('FILES', '/run/environment');
   const output = (name: string) => `[Service]\nStandardOutput=file:/run/said/${name}\n`;
   for (const [index, { unit, dropIns, environmentFiles }] of units.entries()) {

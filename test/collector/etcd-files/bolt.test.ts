@@ -1,7 +1,7 @@
 import { closeSync, mkdtempSync, openSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
 import { readBoltFile } from '../../../src/collector/etcd-files/bolt/bolt-file.ts';
 import { runInSlices } from '../../../src/system/slices.ts';
@@ -148,9 +148,9 @@ describe('a damaged file', () => {
     ]);
   });
 
-  test('never crashes the process', () => {
+  test('never crashes the process', async () => {
     const change = fc.record({ at: fc.nat(whole.length - 1), byte: fc.nat(255) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(change, { minLength: 1, maxLength: 40 }), fc.nat(whole.length), (changes, cut) => {
         const broken = Buffer.from(whole.subarray(0, cut % 3 === 0 ? cut : whole.length));
         // Half of the changes hit the start of a page, where the headers are.

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { encode } from 'cborg';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { readAuthorship } from '../../../src/collector/etcd-files/authorship.ts';
 import { cborMagic, readCborFields } from '../../../src/collector/etcd-files/cbor-fields.ts';
@@ -20,8 +20,8 @@ test("reads only the selected fields from the output of Kubernetes' encoder", ()
   expect(fields).toEqual({ kind: 'Widget', metadata: { name: 'w1' } });
 });
 
-test('finds the writer and owner next to any spec, with byte strings or text strings', () => {
-  fc.assert(
+test('finds the writer and owner next to any spec, with byte strings or text strings', async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), fc.nat(70_000), (spec, length) => {
       const object = { kind: 'Widget', spec, status: 'x'.repeat(length), metadata };
       for (const stored of [writeCbor(object), Buffer.concat([cborMagic, encode(object)])])
@@ -36,10 +36,10 @@ test('a Secret and a deletion have no writer', () => {
   expect(readAuthorship(writeCbor(deleted))).toEqual({ owner: 'Shop main', changedAt: 9 });
 });
 
-test('a truncated, random or deeply nested value has no writer', () => {
+test('a truncated, random or deeply nested value has no writer', async () => {
   const stored = writeCbor({ kind: 'Widget', metadata });
   for (let end = 0; end < stored.length; end += 1) expect(readAuthorship(stored.subarray(0, end))).toEqual({});
   const examples: [Uint8Array][] = [[Buffer.alloc(200_000, 0x81)], [Buffer.from('9bffffffffffffffff00', 'hex')]];
   const hasNoWriter = (bytes: Uint8Array) => readAuthorship(Buffer.concat([cborMagic, bytes])).manager === undefined;
-  fc.assert(fc.property<[Uint8Array]>(fc.uint8Array(), hasNoWriter), { examples });
+  await fc.assert(fc.property<[Uint8Array]>(fc.uint8Array(), hasNoWriter), { examples });
 });

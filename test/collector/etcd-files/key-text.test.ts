@@ -1,9 +1,9 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { escapeKey, expandKeyPrefixes, unescapeKey } from '../../../src/collector/etcd-files/keys.ts';
 import { clean } from '../../../src/text/clean.ts';
 
-test('any key round-trips through printable text', () => {
+test('any key round-trips through printable text', async () => {
   const pieces = fc.array(fc.constantFrom('\\', 'x', '41', 'é', 'e\u0301', '\ufeff', '\n', '\u202e', '鍵'));
   const keys = fc.oneof(
     fc.uint8Array(),
@@ -14,7 +14,7 @@ test('any key round-trips through printable text', () => {
     expect(clean(text)).toBe(text);
     expect([...unescapeKey(text)]).toEqual([...key]);
   });
-  fc.assert(property, { numRuns: 500 });
+  await fc.assert(property, { numRuns: 500 });
 });
 
 test('plain text is unchanged', () => {

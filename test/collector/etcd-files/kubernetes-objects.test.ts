@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { encodeNode, encodeNodeLease, encodePod } from '../../../lab/clients/kubernetes-nodes.ts';
 import { encodeEncryptedObject, encodeProtobufObject } from '../../../lab/clients/kubernetes-object.ts';
@@ -43,7 +43,7 @@ test('encrypted values and other kinds are not parsed as nodes', () => {
     expect(parseNodeState(value)).toBeUndefined();
 });
 
-test('nodes and leases are read alike from protobuf and from JSON', () => {
+test('nodes and leases are read alike from protobuf and from JSON', async () => {
   const times = fc.integer({ min: 1, max: 4e9 }).map((seconds) => seconds * 1000);
   const alike = fc.property(fc.boolean(), times, fc.ipV4(), (ready, cordonedAt, address) => {
     const time = new Date(cordonedAt).toISOString();
@@ -61,7 +61,7 @@ test('nodes and leases are read alike from protobuf and from JSON', () => {
     for (const value of [lease, encodeNodeLease('a', cordonedAt + 123)])
       expect(parseLeaseRenewal(value)).toBe(cordonedAt + 123);
   });
-  fc.assert(alike, runs);
+  await fc.assert(alike, runs);
 });
 
 test('counts a pod if draining its node would evict it', () => {
@@ -80,7 +80,7 @@ test('counts a pod if draining its node would evict it', () => {
   expect(parsePodState(asJson, new Set(['cp-1']))).toMatchObject({ isTerminating: true });
 });
 
-test('corrupt input never throws or yields a time that cannot be recorded', () => {
+test('corrupt input never throws or yields a time that cannot be recorded', async () => {
   const whole = fc.constantFrom(
     encodeNode('a', 'cordoned', { cordonedAt: 1e12 }),
     encodeNodeLease('a', 1e12),
@@ -106,5 +106,5 @@ test('corrupt input never throws or yields a time that cannot be recorded', () =
     for (const at of [parseNodeState(value)?.cordonedAt, parseLeaseRenewal(value)])
       expect(new Date(at ?? 0).getTime()).not.toBeNaN();
   });
-  fc.assert(holds, { ...runs, numRuns: 400 });
+  await fc.assert(holds, { ...runs, numRuns: 400 });
 });

@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node
 import { type AddressInfo, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
 import { makeSample } from '../../../lab/samples/samples.ts';
 import { openHost } from '../../../src/collector/discovery/host-files.ts';
@@ -137,7 +137,7 @@ test("etcd's swap usage is zero if the host's is", async () => {
   expect(await sampleHost('a', started)).toMatchObject({ swapUsedBytes: 0, etcdSwappedBytes: 0 });
 });
 
-test('any file content yields recordable numbers', () => {
+test('any file content yields recordable numbers', async () => {
   const damage = fc.tuple(
     fc.nat(80),
     fc.nat(8),
@@ -154,7 +154,7 @@ test('any file content yields recordable numbers', () => {
     const numbers = { ...readHostStats(host, []), ...(stat && readStallStats(host, stat, around)) };
     expect(hostSchema.safeParse(numbers).error).toBeUndefined();
   });
-  fc.assert(property, { numRuns: 500 });
+  await fc.assert(property, { numRuns: 500 });
 });
 
 test('reads the flags of a local member from its process', async () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { makeHostSample, sampleCluster } from '../../../lab/samples/samples.ts';
 import { createRetransmissionCounter, parseSocketStatistics } from '../../../src/collector/host/retransmissions.ts';
@@ -9,7 +9,7 @@ const formatSocket = (port: number, remote: string, { sent, retransmitted, acked
   `0      0      10.0.0.1:${port}   ${remote}:2380  \n\t cubic rto:204 bytes_retrans:77 bytes_acked:${ackedBytes} ` +
   `segs_out:9 data_segs_out:${sent} ${retransmitted ? `retrans:0/${retransmitted} ` : ''}rcv_space:14480\n`;
 
-test('the counters and the address of each socket are read', () => {
+test('the counters and the address of each socket are read', async () => {
   const address = fc.oneof(
     fc.ipV4().chain((ip) => fc.constantFrom([ip, ip], [`[::ffff:${ip}]`, ip])),
     fc.constantFrom(['[2001:db8::2]', '2001:db8::2'], ['[fe80::2]%eth0', 'fe80::2']),
@@ -20,7 +20,7 @@ test('the counters and the address of each socket are read', () => {
     const parsed = parseSocketStatistics(`Recv-Q Send-Q Local Address:Port Peer Address:Port\n${lines.join('')}`);
     expect([...parsed.values()]).toEqual(sockets.map(([[, ip], counts]) => ({ remoteAddress: ip, ...counts })));
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 describe('the retransmissions to a member', () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { openHost } from '../../../src/collector/discovery/host-files.ts';
 import { findPodError, readPodError } from '../../../src/collector/local-node/kubelet-errors.ts';
@@ -38,8 +38,8 @@ test('reads the end of a file', async () => {
   });
 });
 
-test('any message about the pod gives a short text', () => {
-  fc.assert(
+test('any message about the pod gives a short text', async () => {
+  await fc.assert(
     fc.property(fc.string({ maxLength: 600, size: 'max' }), (text) => {
       expect((findPodError([log(`${text} ${pod}`)], Date.now())?.text ?? '').length).toBeLessThan(250);
     }),

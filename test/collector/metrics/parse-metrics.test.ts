@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { parseMetrics } from '../../../src/collector/metrics/parse-metrics.ts';
 import { EtcdError } from '../../../src/collector/transport/etcd-error.ts';
@@ -132,7 +132,7 @@ describe('invalid pages', () => {
     expect(() => parse(page)).toThrow(expect.objectContaining({ kind, message: expect.stringMatching(words) }));
   });
 
-  test('any input is parsed or rejected with an EtcdError (property)', () => {
+  test('any input is parsed or rejected with an EtcdError (property)', async () => {
     const piece = fc.constantFrom(
       'etcd_a',
       'etcd_h_bucket',
@@ -152,7 +152,7 @@ describe('invalid pages', () => {
       '9e999',
       '\u{1f4a9}',
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.oneof(piece, fc.string()), { maxLength: 60 }), (pieces) => {
         const page = `etcd_a{first="1"} 1\n${pieces.join('')}`;
         try {
@@ -203,7 +203,7 @@ describe('successive pages from a member', () => {
     expect(listEntries(second)).toEqual(listEntries(parse(page)));
   });
 
-  test('give the same result as a first read after any edit of the page (property)', () => {
+  test('give the same result as a first read after any edit of the page (property)', async () => {
     const page = [
       '# HELP etcd_a A.',
       'etcd_a{b="1 2"} 1',
@@ -223,7 +223,7 @@ describe('successive pages from a member', () => {
       }
     };
     const inserted = fc.constantFrom('', '7', ' ', '\n', '\r', 'x', '#', '\netcd_a 9\n');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(page.length), fc.nat(2), inserted, (at, removed, text) => {
         const edited = page.slice(0, at) + text + page.slice(at + removed);
         expect(outcome(edited, parse(page).shape)).toEqual(outcome(edited));
@@ -232,12 +232,12 @@ describe('successive pages from a member', () => {
     );
   });
 
-  test('match a fresh parse while values change and change back (property)', () => {
+  test('match a fresh parse while values change and change back (property)', async () => {
     const value = fc.constantFrom('0', '0', '0', '7', '70', '1.5e+06');
     const page = fc
       .tuple(value, value, value)
       .map(([a, other, b]) => `etcd_a{n="a"} ${a}\nother ${other}\netcd_a{n="b"} ${b}\n`);
-    fc.assert(
+    await fc.assert(
       fc.property(page, fc.array(page), (first, pages) => {
         const { shape } = parse(first);
         for (const next of pages) expect(listEntries(parse(next, shape))).toEqual(listEntries(parse(next)));
@@ -245,14 +245,14 @@ describe('successive pages from a member', () => {
     );
   });
 
-  test('match a fresh parse for any pages (property)', () => {
+  test('match a fresh parse for any pages (property)', async () => {
     const page = fc
       .uniqueArray(fc.tuple(fc.integer({ min: 0, max: 12 }), fc.integer({ min: 0, max: 3 })), {
         selector: ([n]) => n,
         minLength: 1,
       })
       .map((series) => series.map(([n, value]) => `etcd_a{n="${n}"} ${value}\n`).join(''));
-    fc.assert(
+    await fc.assert(
       fc.property(page, page, (before, after) => {
         expect(listEntries(parse(after, parse(before).shape))).toEqual(listEntries(parse(after)));
       }),
@@ -297,9 +297,9 @@ describe('a page of long lines', () => {
   });
 });
 
-test('parses numbers with any digit count correctly (property)', () => {
+test('parses numbers with any digit count correctly (property)', async () => {
   const property = fc.property(fc.stringMatching(/^[0-9]{1,25}$/, { size: 'max' }), (digits) => {
     expect(listEntries(parse(`etcd_a ${digits}\n`))).toEqual([['etcd_a', Number(digits)]]);
   });
-  fc.assert(property, { numRuns: 500 });
+  await fc.assert(property, { numRuns: 500 });
 });

@@ -1,10 +1,10 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { startSilentTcp } from '../../../lab/fakes/hostile-tcp.ts';
 import { parseServerHello, readServerHello } from '../../../src/collector/transport/server-hello.ts';
 
-test('a malformed certificate message yields no certificate', () => {
-  fc.assert(
+test('a malformed certificate message yields no certificate', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ max: 4, maxLength: 200 }), (body) => {
       const record = Buffer.from([22, 3, 3, 0, body.length + 8, 11, 0, 0, body.length, ...body, 14, 0, 0, 0]);
       expect(parseServerHello(record.subarray(0, -1))).toBeUndefined();

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, describe, expect, test } from 'vitest';
 import { makeDaemonState } from '../../../lab/samples/daemon-states.ts';
 import { makeHealthyView } from '../../../lab/samples/views.ts';
@@ -78,7 +78,7 @@ test('still serves the next client after arbitrary bytes', async () => {
     '\xff',
   );
   await fc.assert(
-    fc.asyncProperty(fc.array(fc.oneof(piece, fc.string({ maxLength: 20 })), { maxLength: 30 }), async (pieces) => {
+    fc.property(fc.array(fc.oneof(piece, fc.string({ maxLength: 20 })), { maxLength: 30 }), async (pieces) => {
       const socket = await holdConnection(port);
       const closed = new Promise((resolve) => socket.once('close', resolve));
       socket.end(Buffer.from(pieces.join(''), 'latin1'));

@@ -7,7 +7,7 @@ import { listenerLimits } from '../../../src/daemon/http/traffic.ts';
 test('queued responses stop counting when their connection closes', () => {
   const underWay = limitPendingResponses({ ...listenerLimits, inFlight: 3 }, () => undefined);
   const socket = new EventEmitter();
-  // Node.js 22 closes only the response that is being sent and the next one.
+  // A runtime may close only the response that is being sent and the next one.
   const answers = Array.from({ length: 3 }, () => new EventEmitter());
   for (const answer of answers) {
     expect(underWay.isFull()).toBe(false);

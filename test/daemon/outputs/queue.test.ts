@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type AlertMessage, createMessageQueue } from '../../../src/daemon/outputs/queue.ts';
 
@@ -73,12 +73,12 @@ test('drops an expired or over-retried message together with its resolution', ()
   expect(queue.size()).toBe(0);
 });
 
-test('stays bounded and never sends a resolution without its firing notification', () => {
+test('stays bounded and never sends a resolution without its firing notification', async () => {
   const step = fc.record({
     key: fc.constantFrom('a', 'b', 'c', 'd'),
     operation: fc.constantFrom('add', 'add', 'add', 'end', 'requeue', 'begin', 'expire'),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 200 }), fc.integer({ min: 1, max: 6 }), (steps, limit) => {
       const queue = createMessageQueue<AlertMessage<string>>(limit);
       const active = new Set<string>();

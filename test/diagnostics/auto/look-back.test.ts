@@ -1,6 +1,6 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { encodeProtobufObject } from '../../../lab/clients/kubernetes-object.ts';
 import { encodeMessage } from '../../../lab/clients/protobuf.ts';
@@ -27,7 +27,7 @@ describe('the log', () => {
 
   test('has every election of the window, wherever its line is', async () => {
     const seconds = fc.uniqueArray(fc.integer({ min: 1, max: 999 }), { minLength: 1, maxLength: 20 });
-    const property = fc.asyncProperty(seconds, fc.integer({ min: 0, max: 3000 }), async (ages, padding) => {
+    const property = fc.property(seconds, fc.integer({ min: 0, max: 3000 }), async (ages, padding) => {
       const lines = Array.from({ length: 1000 }, (_, index) => {
         const age = 1000 - index;
         return ages.includes(age) ? toElection(age) : toLine(age, 'apply request', { key: 'x'.repeat(padding) });
@@ -55,7 +55,7 @@ describe('the log', () => {
     expect(kinds).toEqual(expect.arrayContaining(['start', 'leader', 'leader-lost', 'peer-closed', 'slow-fsync']));
   });
 
-  test('is parsed without an error, whatever its lines say', () => {
+  test('is parsed without an error, whatever its lines say', async () => {
     const word = fc.constantFrom(
       'raft.node:',
       'lost leader',
@@ -67,7 +67,7 @@ describe('the log', () => {
       '9'.repeat(30),
     );
     const messages = fc.array(fc.array(fc.oneof(word, fc.string())).map((words) => words.join(' ')));
-    fc.assert(
+    await fc.assert(
       fc.property(messages, (texts) => {
         const { events } = parseLogEvents(texts.map((text) => toLine(1, text).trimEnd()));
         expect(events.every(({ term = 0, at }) => Number.isSafeInteger(term) && at === now - 1000)).toBe(true);

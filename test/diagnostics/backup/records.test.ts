@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
 import { makeMember } from '../../../lab/samples/samples.ts';
 import { parseSnapshotRecord } from '../../../src/diagnostics/backup/parse-record.ts';
@@ -12,7 +12,7 @@ const readReason = (error: string) => {
 };
 
 describe('the parser', () => {
-  test('never throws, and finds a snapshot only in an object that is ready', () => {
+  test('never throws, and finds a snapshot only in an object that is ready', async () => {
     const { value } = makeStoredRecord('cp-1', 1, { s3: true, error: 'Access Denied.' });
     const fields = ['spec', 'status', 'metadata', 's3', 'nodeName', 'snapshotName', 'creationTime', 'error', 'size'];
     const changed = fc
@@ -25,7 +25,7 @@ describe('the parser', () => {
       if (typeof record === 'object')
         expect([Number.isFinite(record.at), typeof record.failure]).toEqual([true, 'string']);
     });
-    fc.assert(property, { numRuns: 200 });
+    await fc.assert(property, { numRuns: 200 });
   });
 
   test.each([

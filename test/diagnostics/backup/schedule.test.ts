@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { findMaxCronGap } from '../../../src/diagnostics/backup/settings.ts';
 
@@ -28,11 +28,11 @@ test.each<[string, number | undefined]>([
   expect(findMaxCronGap(schedule)).toBe(seconds);
 });
 
-test('any schedule has a positive gap or none', () => {
+test('any schedule has a positive gap or none', async () => {
   const word = fc.oneof(
     fc.constantFrom('*', '?', '0', '*/7', 'SUN', 'feb', '@every', '-1h', '0s', '9h', 'TZ=UTC'),
     fc.string(),
   );
   const hasValidGap = (words: string[]) => (findMaxCronGap(words.join(' ')) ?? 1) > 0;
-  fc.assert(fc.property(fc.array(word, { maxLength: 6 }), hasValidGap));
+  await fc.assert(fc.property(fc.array(word, { maxLength: 6 }), hasValidGap));
 });

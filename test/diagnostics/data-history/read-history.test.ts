@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
 import { encodeNumberField } from '../../../lab/files/protobuf-fields.ts';
 import { readStoredHistory } from '../../../src/diagnostics/data-history/read-history.ts';
@@ -35,7 +35,7 @@ const write = fc.oneof(
 
 test('takes the eight newest and the eight oldest puts, and never a Secret', () =>
   fc.assert(
-    fc.asyncProperty(fc.array(write, { minLength: 1, maxLength: 120, size: 'max' }), async (writes: StoredWrite[]) => {
+    fc.property(fc.array(write, { minLength: 1, maxLength: 120, size: 'max' }), async (writes: StoredWrite[]) => {
       const puts = writes
         .flatMap(({ key, value }, index) =>
           value === undefined || key.includes('secrets') ? [] : firstRevision + index,

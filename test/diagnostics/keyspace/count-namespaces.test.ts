@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { toPrefixRange } from '../../../src/collector/transport/grpc/key-ranges.ts';
 import { sampleKeyspace } from '../../../src/diagnostics/auto/sample-keyspace.ts';
@@ -27,7 +27,7 @@ test('counts every namespace, with or without its Namespace object, and accounts
   const name = fc.stringMatching(/^[ab][ab0-]{0,3}$/);
   const counts = fc.dictionary(name, fc.integer({ min: 1, max: 20 }), { minKeys: 1, maxKeys: 60, size: 'max' });
   await fc.assert(
-    fc.asyncProperty(counts, fc.uniqueArray(name, { size: 'large' }), fc.nat(80), async (truth, names, checks) => {
+    fc.property(counts, fc.uniqueArray(name, { size: 'large' }), fc.nat(80), async (truth, names, checks) => {
       const { fetchKeys, group } = createScaledMember(truth);
       let calls = 0;
       const { namespaces, uncounted } = await countByNamespace(fetchKeys, group, names, () => ++calls > checks);

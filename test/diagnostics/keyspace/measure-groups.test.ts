@@ -1,5 +1,5 @@
 import { crc32 } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { toPrefixRange } from '../../../src/collector/transport/grpc/key-ranges.ts';
 import { runToEnd } from '../../../src/diagnostics/diagnostic.ts';
@@ -57,7 +57,7 @@ const keyspaces = fc.array(skewedSizes, { minLength: 1, maxLength: 5 });
 
 test('the range covers the true size, and a proven largest resource is the largest, with any budget', () =>
   fc.assert(
-    fc.asyncProperty(
+    fc.property(
       keyspaces,
       fc.record({ bytes: fc.nat(16 * MiB), keys: fc.nat(1500) }),
       fc.option(fc.nat(8 * MiB), { nil: undefined }),
@@ -78,7 +78,7 @@ test('the range covers the true size, and a proven largest resource is the large
 
 test('sizes are exact if the keyspace fits the budget', () =>
   fc.assert(
-    fc.asyncProperty(keyspaces, async (resources) => {
+    fc.property(keyspaces, async (resources) => {
       const { groups, truths, proven } = await measure(resources, ample, 0);
       expect(groups.map(({ size }) => size)).toMatchObject(truths.map((bytes) => ({ bytes, error: 0 })));
       expect(truths[proven]).toBe(Math.max(...truths));

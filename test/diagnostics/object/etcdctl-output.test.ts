@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { encodeEncryptedObject } from '../../../lab/clients/kubernetes-object.ts';
 import { parseEtcdctlOutput } from '../../../src/diagnostics/object/etcdctl-output.ts';
@@ -11,13 +11,13 @@ const joinLines = (...parts: readonly (string | Uint8Array)[]) =>
   Buffer.concat(parts.flatMap((part) => [Buffer.from(part), Buffer.from('\n')]));
 const runs = { numRuns: 200 };
 
-test('separates keys from values in any order', () => {
+test('separates keys from values in any order', async () => {
   const others = [encodeEncryptedObject(40), 'two\nlines', '', '{"a":1}\nmore\n/registry'].map((one) =>
     Buffer.from(one),
   );
   const key = fc.stringMatching(/^[a-z/.-]{1,20}$/).map((rest) => `/registry/${rest}`);
   const keys = fc.array(fc.record({ key, value: fc.constantFrom(...objects, ...others) }), { minLength: 1 });
-  fc.assert(
+  await fc.assert(
     fc.property(keys, (given) => {
       expect(parseEtcdctlOutput(joinLines(...given.flatMap(({ key, value }) => [key, value])))).toEqual(given);
     }),

@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { load } from 'js-yaml';
 import { describe, expect, test } from 'vitest';
 import { encodeMessage } from '../../../lab/clients/protobuf.ts';
@@ -194,7 +194,7 @@ describe('round trips', () => {
       runs,
     ));
 
-  test('any protobuf fields round-trip', () => {
+  test('any protobuf fields round-trip', async () => {
     const { message } = fc.letrec<{ message: Uint8Array }>((tie) => ({
       message: fc
         .array(
@@ -208,7 +208,7 @@ describe('round trips', () => {
     }));
     const empty = Buffer.from(encodeStoredObject({ apiVersion: 'a/v1', kind: 'A' }, { encoding: 'protobuf' }));
     const metadata = empty.subarray(empty.indexOf('A') + 3, -4);
-    fc.assert(
+    await fc.assert(
       fc.property(message, (fields) => {
         const value = encodeEnvelope('a/v1', 'A', Buffer.concat([metadata, fields]));
         expect(encode(showValue(value))).toEqual(value);
@@ -217,9 +217,9 @@ describe('round trips', () => {
     );
   });
 
-  test('a corrupt object round-trips or is reported as lossy', () => {
+  test('a corrupt object round-trips or is reported as lossy', async () => {
     const whole = readFixture('from-go/deployment.pb');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(whole.length - 1), fc.nat(255), (at, byte) => {
         const value = Buffer.from(whole).fill(byte, at, at + 1);
         const text = showValue(value);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parseTrace } from '../../../src/diagnostics/server-log/api-server.ts';
 
@@ -51,7 +51,7 @@ test.each([
   `${head}"Reflector ListAndWatch" name:a.go:1 (22-Dec-2026 07:19:17.131) (total time: 10001ms):`,
 ])('%s is not a request', (line) => expect(parseTrace(line)).toBeUndefined());
 
-test('any trace yields a short result with valid numbers', () => {
+test('any trace yields a short result with valid numbers', async () => {
   const damaged = fc
     .tuple(fc.nat(newest.length), fc.nat(20), fc.string({ unit: 'binary', maxLength: 200 }))
     .map(([at, gone, put]) => newest.slice(0, at) + put + newest.slice(at + gone));
@@ -59,7 +59,7 @@ test('any trace yields a short result with valid numbers', () => {
     const { at = 0, seconds = 0, ...names } = parseTrace(line) ?? {};
     return Number.isFinite(at + seconds) && Object.values(names).every((name) => String(name).length <= 80);
   };
-  fc.assert(fc.property(damaged, hasValidFields), { numRuns: 2000 });
+  await fc.assert(fc.property(damaged, hasValidFields), { numRuns: 2000 });
 });
 
 test('handles a maximum-length line of repeated trace prefixes', () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type MemberPlan, makePage, sampleCluster, toMemberId } from '../../../lab/samples/samples.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
@@ -42,8 +42,8 @@ const stateSequence = fc.array(fc.record({ a: member, b: member, c: member, stay
   maxLength: 6,
 });
 
-test('every cause has a supporting finding or reading, and no two share a finding', () => {
-  fc.assert(
+test('every cause has a supporting finding or reading, and no two share a finding', async () => {
+  await fc.assert(
     fc.property(stateSequence, (acts) => {
       const actsBySample = acts.flatMap((act) => Array.from({ length: act.stay }, () => act));
       const samples = actsBySample.map((act, index): ClusterSample => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { makePage, toMemberId } from '../../../lab/samples/samples.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
@@ -13,8 +13,8 @@ function simulateApply(seconds: number, getAppliedSecond: (at: number) => number
   return simulateView(seconds, (at) => ({ a: plan(at), b: plan(at), c: plan(at, getAppliedSecond(at)) }));
 }
 
-test('the apply lag is the true one to within a poll, and never more, at any write rate', () => {
-  fc.assert(
+test('the apply lag is the true one to within a poll, and never more, at any write rate', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 0, max: 20 }), fc.integer({ min: 1, max: 5000 }), (lag, perSecond) => {
       const view = simulateApply(24, (at) => Math.max(0, at - lag), perSecond);
       const measured = view.members[2]?.readings.applyLagSeconds.value ?? Number.NaN;

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type Buckets, makeMetricSet, type Page } from '../../../lab/samples/samples.ts';
 import { computeBucketIncrease, computeIncrease } from '../../../src/model/history/increase.ts';
@@ -32,9 +32,9 @@ describe('computeIncrease', () => {
   test('is unknown for a non-numeric value', () =>
     expect(computeIncrease(makeMetricPair({ x: 5 }, { x: Number.NaN }), 'x')).toBeUndefined());
 
-  test('is never negative and never exceeds the true increase across resets', () => {
+  test('is never negative and never exceeds the true increase across resets', async () => {
     const steps = fc.array(fc.record({ grows: fc.nat(1000), resets: fc.boolean() }), { minLength: 1, maxLength: 20 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(1e6), steps, (start, moves) => {
         let value = start;
         let truth = 0;
@@ -53,8 +53,8 @@ describe('computeIncrease', () => {
     );
   });
 
-  test('may undercount undetected resets, but never overcounts', () => {
-    fc.assert(
+  test('may undercount undetected resets, but never overcounts', async () => {
+    await fc.assert(
       fc.property(fc.nat(1e6), fc.nat(1e6), (before, grows) => {
         const grown = computeIncrease(makeMetricPair({ x: before }, { x: grows }), 'x') ?? Number.NaN;
         // The counter was reset, and has since reached `grows`. Only a decrease reveals the reset.
@@ -102,10 +102,10 @@ describe('computeBucketIncrease', () => {
     expect(computeBucketIncrease(both, 'h', { To: 'x' })?.counts).toEqual([2, 1]);
   });
 
-  test('never has a negative bucket', () => {
+  test('never has a negative bucket', async () => {
     const counts = fc.array(fc.nat(100), { minLength: 4, maxLength: 4 });
     const histogram = ([a = 0, b = 0, c = 0, d = 0]: number[]) => page({ 1: a, 2: b, 4: c, Infinity: d });
-    fc.assert(
+    await fc.assert(
       fc.property(counts, counts, fc.boolean(), (from, to, restarted) => {
         const seen = computeBucketIncrease(makeMetricPair(histogram(from), histogram(to), restarted), 'h');
         const all = to.reduce((sum, count) => sum + count, 0);

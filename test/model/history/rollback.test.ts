@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { makePage, sampleCluster, toMemberId } from '../../../lab/samples/samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';

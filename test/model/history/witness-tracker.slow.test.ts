@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type MemberPlan, makePage, sampleCluster, toMemberId } from '../../../lab/samples/samples.ts';
 import { listAboveInfo, watchSamples } from '../../../lab/samples/watch-recording.ts';
@@ -28,16 +28,16 @@ const askGate = (view: ClusterView | undefined, name: string) =>
   (view && listDrains(view).find(({ label }) => label === name)) ?? expect.fail(name);
 
 describe('members with private client ports', () => {
-  test('are healthy on every poll, and no peer port is probed once the counters suffice', () => {
+  test('are healthy on every poll, and no peer port is probed once the counters suffice', async () => {
     const property = fc.property(anyLayout, (layout) => {
       const polls = watchPrivateLayout(layout, 30);
       expect(new Set(polls.map(({ view }) => getLabel(view)))).toEqual(new Set(['HEALTHY']));
       expect(polls.filter(({ seconds, probes }) => seconds > 14 && probes > 0)).toHaveLength(0);
     });
-    fc.assert(property, { numRuns: 25 });
+    await fc.assert(property, { numRuns: 25 });
   });
 
-  test('a dead one is named within 15 seconds, and no other is', () => {
+  test('a dead one is named within 15 seconds, and no other is', async () => {
     const anyFault = fc.record({
       kind: fc.constantFrom(...faults.slice(0, 3)),
       at: fc.integer({ min: 0, max: 200 }).map((tenths) => tenths / 10),
@@ -48,7 +48,7 @@ describe('members with private client ports', () => {
         expect(seconds < fault.at + 15 && down.length === 0 ? ['c'] : down, `at ${seconds}s`).toEqual(['c']);
       }
     });
-    fc.assert(property, { numRuns: 40 });
+    await fc.assert(property, { numRuns: 40 });
   });
 
   test('without any counters, the peer ports decide', () => {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { startTimeMs, toMemberId } from '../../../lab/samples/samples.ts';
 import { type IgnorableReason, ignorableReasons } from '../../../src/model/core/option-values.ts';
@@ -107,7 +107,7 @@ const states = fc.oneof(
   fc.constantFrom(...(Object.keys(memberStates) as MemberState[]).filter((state) => state !== 'learner')),
 );
 
-test('removing an input never leaves a condition proven that rests on it', () => {
+test('removing an input never leaves a condition proven that rests on it', async () => {
   const removals = fc.subarray(Object.keys(inputs), { minLength: 1, maxLength: 3 });
   const check = (names: string[], cluster: Cluster) => {
     const removed = names.map((name) => inputs[name] ?? expect.fail());
@@ -118,7 +118,10 @@ test('removing an input never leaves a condition proven that rests on it', () =>
     expect(removed.flatMap(([, ids]) => ids).filter((id) => proven.includes(id))).toEqual([]);
   };
   const examples = Object.keys(inputs).map((name): [string[], Cluster] => [[name], {}]);
-  fc.assert(fc.property(removals, fc.record<Cluster>({ b: states, c: states }), check), { examples, numRuns: 80 });
+  await fc.assert(fc.property(removals, fc.record<Cluster>({ b: states, c: states }), check), {
+    examples,
+    numRuns: 80,
+  });
 });
 
 const slowDisk = (seconds: number) => ({ page: makeSlowPage(seconds, 0.256, 0.512) });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { watchSamples } from '../../../lab/samples/watch-recording.ts';
 import { assessDrains } from '../../../src/model/maintenance/can-drain.ts';
@@ -16,7 +16,7 @@ test('in any step order, GO and drain approval require all other voters up and u
     }),
   );
   let goes = 0;
-  const holds = fc.asyncProperty(course, course, async (b, c) => {
+  const holds = fc.property(course, course, async (b, c) => {
     for (const view of (await watchSamples(simulateReboots(300, { b, c }), 'screen')).views) {
       const may = assessDrains(view).flatMap(({ answer, label }) =>
         answer === 'yes' || answer === 'after' ? label : [],

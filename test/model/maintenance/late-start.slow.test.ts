@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { removeMetrics } from '../../../lab/oracle/reduce-evidence.ts';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
@@ -25,7 +25,7 @@ function scheduleReboot(cordoned: number, hasEvent = true) {
   return { cordoned, drained: cordoned + 4, down: cordoned + 10, back, uncordoned: back + 10, node };
 }
 
-test('whenever top starts and loses its tunnels, it offers no finished node and ends after the last one', () => {
+test('whenever top starts and loses its tunnels, it offers no finished node and ends after the last one', async () => {
   const schedules = { b: scheduleReboot(10), c: scheduleReboot(100), a: scheduleReboot(190) };
   const all = simulateReboots(226, schedules, { handsOver: 196 });
   const anyIndex = fc.nat(all.length - 1);
@@ -40,7 +40,7 @@ test('whenever top starts and loses its tunnels, it offers no finished node and 
       expect(screen.includes('all 3 nodes were rebooted'), screen).toBe(at >= toWallMs(schedules.a.uncordoned));
     }
   });
-  fc.assert(property, { numRuns: 20 });
+  await fc.assert(property, { numRuns: 20 });
 });
 
 const withEvent = scheduleReboot(5000);

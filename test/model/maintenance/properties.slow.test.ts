@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { isPlan } from '../../../src/actions/model/plan.ts';
 import { planMoveLeader } from '../../../src/actions/model/single-step.ts';
@@ -39,7 +39,7 @@ const muteChecks = (ids: readonly CheckId[]): Partial<MonitorOptions> => ({
   thresholds: { checks: Object.fromEntries(ids.map((id) => [id, false])) },
 });
 
-test('an approved drain of a voter leaves a quorum of healthy voters', () => {
+test('an approved drain of a voter leaves a quorum of healthy voters', async () => {
   let yeses = 0;
   const property = fc.property(generateCluster(allStates), (cluster) => {
     const voters = Object.keys(cluster).filter((name) => cluster[name] !== 'learner');
@@ -49,11 +49,11 @@ test('an approved drain of a voter leaves a quorum of healthy voters', () => {
       expect(remaining.length, `without ${name}`).toBeGreaterThan(voters.length / 2);
     }
   });
-  fc.assert(property, { numRuns: 50 });
+  await fc.assert(property, { numRuns: 50 });
   expect(yeses).toBeGreaterThan(0);
 });
 
-test('drain verdicts do not depend on --rules, muted checks or thresholds', () => {
+test('drain verdicts do not depend on --rules, muted checks or thresholds', async () => {
   const limit = fc.constantFrom(1e-9, 1e9);
   const levels = fc.record({ warning: limit, critical: limit });
   const settings: fc.Arbitrary<Partial<MonitorOptions>> = fc.oneof(
@@ -67,10 +67,10 @@ test('drain verdicts do not depend on --rules, muted checks or thresholds', () =
   const property = fc.property(generateCluster(allStates), settings, (cluster, options) => {
     expect(listAnswers(buildView(cluster, options))).toEqual(listAnswers(buildView(cluster)));
   });
-  fc.assert(property, { numRuns: 60 });
+  await fc.assert(property, { numRuns: 60 });
 });
 
-test('all advice names the successor that pickSuccessor picks', () => {
+test('all advice names the successor that pickSuccessor picks', async () => {
   const property = fc.property(generateCluster([...allStates, 'fragmented', 'fragmented']), (cluster) => {
     const view = buildView(cluster);
     const plan = planMoveLeader(view, undefined);
@@ -80,14 +80,14 @@ test('all advice names the successor that pickSuccessor picks', () => {
     for (const action of advice.map(findSuggestedAction))
       if (action?.id === 'move-leader') expect(action.member).toBe(successor);
   });
-  fc.assert(property, { numRuns: 40, examples: [[{ a: 'slow', b: 'cordoned', c: 'healthy' }]] });
+  await fc.assert(property, { numRuns: 40, examples: [[{ a: 'slow', b: 'cordoned', c: 'healthy' }]] });
 });
 
-test('the headline does not claim fault tolerance while no member is safe to stop', () => {
+test('the headline does not claim fault tolerance while no member is safe to stop', async () => {
   const property = fc.property(generateCluster(allStates), (cluster) => {
     const view = buildView(cluster, muteChecks(checks.map(({ id }) => id)));
     if (assessDrains(view).every(({ answer }) => answer === 'no'))
       expect(getDiagnosis(view).headline).not.toMatch(/Tolerates/);
   });
-  fc.assert(property, { numRuns: 30, examples: [[{ a: 'healthy', b: 'healthy', c: 'receivingSnapshot' }]] });
+  await fc.assert(property, { numRuns: 30, examples: [[{ a: 'healthy', b: 'healthy', c: 'receivingSnapshot' }]] });
 });

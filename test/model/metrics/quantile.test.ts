@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { addBuckets, computeQuantile, countAbove } from '../../../src/model/metrics/quantile.ts';
 
@@ -27,8 +27,8 @@ describe('computeQuantile', () => {
   test('is undefined without observations', () =>
     expect(computeQuantile({ bounds, counts: [0, 0, 0, 0, 0, 0] }, 0.99)).toBeUndefined());
 
-  test('falls within a non-empty bucket and is monotonic in q', () => {
-    fc.assert(
+  test('falls within a non-empty bucket and is monotonic in q', async () => {
+    await fc.assert(
       fc.property(
         anyCounts,
         fc.double({ min: 0, max: 1, noNaN: true }),
@@ -55,8 +55,8 @@ describe('countAbove', () => {
     expect(countAbove({ bounds, counts: [5, 5, 5, 0, 8, 2] }, 0.008)).toBe(10);
   });
 
-  test('equals the total at 0 and never exceeds it', () => {
-    fc.assert(
+  test('equals the total at 0 and never exceeds it', async () => {
+    await fc.assert(
       fc.property(anyCounts, fc.double({ min: 0, max: 0.02, noNaN: true }), (counts, bound) => {
         const all = counts.reduce((sum, count) => sum + count, 0);
         const above = countAbove({ bounds, counts }, bound);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { makeSample, startTimeMs } from '../../../lab/samples/samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
@@ -11,8 +11,8 @@ const step = fc.record({
   wallJumps: fc.constantFrom(0, 0, 0, 3600, -3600),
 });
 
-test('a window never overcounts or goes negative across restarts, suspends, clock jumps and failures', () => {
-  fc.assert(
+test('a window never overcounts or goes negative across restarts, suspends, clock jumps and failures', async () => {
+  await fc.assert(
     fc.property(
       fc.array(step, { minLength: 2, maxLength: 40 }),
       fc.constantFrom(5, 60, 900),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type MemberPlan, makePage, makeSample, sampleCluster, toMemberId } from '../../../lab/samples/samples.ts';
 import { listActiveAlarms, parseAlarms } from '../../../src/model/sample/alarms.ts';
@@ -20,15 +20,15 @@ describe('alarms parsed from text', () => {
     ['another error', 'etcdserver: no leader', []],
   ])('%s', (_, text, alarms) => expect(parseAlarms(text)).toEqual(alarms));
 
-  test('are found regardless of surrounding text', () => {
+  test('are found regardless of surrounding text', async () => {
     const alarm = fc.record({ id: fc.bigInt(1n, 2n ** 64n - 1n), type: fc.constantFrom('NOSPACE', 'CORRUPT') });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(alarm, { minLength: 1, maxLength: 5 }), fc.constantFrom(' ', '  '), (alarms, gap) => {
         const text = alarms.map(({ id, type }) => `memberID:${id}${gap}alarm:${type}${gap}`).join('');
         expect(parseAlarms(text)).toEqual(alarms.map(({ id, type }) => ({ memberId: id.toString(16), type })));
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string(), (text) => {
         expect(parseAlarms(`${text} alarm:CORRUPT`).at(-1)).toMatchObject({ type: 'CORRUPT' });
       }),

@@ -36,11 +36,11 @@ test.each<[string, ClusterCandidate, ClusterCandidate]>([
   expect([isClearlyIntended(one, other), isClearlyIntended(other, one)]).toEqual([false, false]);
 });
 
-test('the selection never alternates between two clusters', () => {
+test('the selection never alternates between two clusters', async () => {
   const known = <T>(value: fc.Arbitrary<T>) => fc.option(value, { nil: undefined });
   const endpoints = known(fc.nat(3));
   const lasting = fc.record({ voters: known(fc.integer({ min: 1, max: 5 })), revision: known(fc.bigInt(1n, 200n)) });
-  fc.assert(
+  await fc.assert(
     fc.property(lasting, lasting, fc.tuple(endpoints, endpoints, endpoints, endpoints), (one, other, [a, b, c, d]) => {
       const there = shouldSwitchCluster({ ...one, endpoints: a }, { ...other, endpoints: b });
       const back = shouldSwitchCluster({ ...other, endpoints: c }, { ...one, endpoints: d });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { shortenNames } from '../../../src/model/view/short-names.ts';
 import { measureWidth } from '../../../src/text/width.ts';
@@ -32,7 +32,7 @@ describe('short names', () => {
     ['no word of their own', ['kubernetesmaster01', 'kubernetesmaster02'], ['~smaster01', '~smaster02']],
   ])('%s', (_, names, short) => expect(listShortNames(names)).toEqual(short));
 
-  test('stay distinct and are at most ten columns wide', () => {
+  test('stay distinct and are at most ten columns wide', async () => {
     const word = fc.constantFrom(
       'a',
       'b',
@@ -50,7 +50,7 @@ describe('short names', () => {
     const name = fc
       .array(fc.tuple(word, fc.constantFrom('-', '.', '_', '')), { minLength: 1, maxLength: 9 })
       .map((parts) => parts.flat().join(''));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uniqueArray(name, { maxLength: 12 }), (names) => {
         const short = listShortNames(names);
         expect(new Set(short).size).toBe(names.length);

@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type DistributionId, distributionProfiles } from '../../../src/model/commands/distributions.ts';
 import { createStage } from '../../../src/recovery/model/guide.ts';
@@ -65,7 +65,7 @@ test('a cluster that Rancher provisioned is left to Rancher', () =>
     /cluster-reset|killall|delete/,
   ));
 
-test('a command passes any value unchanged after it was wrapped for the terminal', () => {
+test('a command passes any value unchanged after it was wrapped for the terminal', async () => {
   const unit = fc.constantFrom(...' \'"\\$`;#*x', ' && ', '; then ', '$(echo x)', 'a-long-word-that-fills-the-line');
   const property = fc.property(fc.array(fc.string({ unit }), { minLength: 1 }), (values) => {
     const command = chainCommands(...values.map((value) => runIfExists('/', sh`printf '%s\\n' ${value}`)));
@@ -76,5 +76,5 @@ test('a command passes any value unchanged after it was wrapped for the terminal
     const input = text.slice(text.indexOf('{ ['));
     expect(execFileSync('sh', { input, encoding: 'utf8' })).toBe(values.map((value) => `${value}\n`).join(''));
   });
-  fc.assert(property, { numRuns: 50 });
+  await fc.assert(property, { numRuns: 50 });
 });

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
 import { createStage } from '../../../src/recovery/model/guide.ts';
 import { requireFreeSpace, requireOwner } from '../../../src/recovery/model/steps/preconditions.ts';
@@ -34,7 +34,7 @@ function writeWal(directory: string, memberId: bigint, clusterId: bigint): void 
   writeFileSync(join(directory, '0-0.wal'), Buffer.from([...Array(34).fill(0), ...metadata, ...Array(64).fill(0)]));
 }
 
-test('a guard recognizes the data of a member or a cluster, under any path', () => {
+test('a guard recognizes the data of a member or a cluster, under any path', async () => {
   const id = fc.bigInt({ min: 1n << 48n, max: (1n << 64n) - 1n }).map((value) => value ^ 0x5a3c96e1b7d2n);
   const ids = fc.uniqueArray(id, { minLength: 3, maxLength: 3, selector: (value) => value % (1n << 42n) });
   const property = fc.property(
@@ -48,7 +48,7 @@ test('a guard recognizes the data of a member or a cluster, under any path', () 
       expect([member, cluster, other].map(run)).toEqual(['ran\n0\n', 'ran\n0\n', 'Not run: other data\n1\n']);
     },
   );
-  fc.assert(property, { numRuns: 8 });
+  await fc.assert(property, { numRuns: 8 });
 });
 
 test('no command runs if any guard fails', () => {

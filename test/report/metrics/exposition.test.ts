@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { countRoundTrips, toMemberId } from '../../../lab/samples/samples.ts';
 import { makeHealthyView, makeLatestView, makeTroubledView } from '../../../lab/samples/views.ts';
@@ -133,7 +133,7 @@ describe('a view as metrics', () => {
 describe('both formats', () => {
   test('handle any name, with one series per line', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.string({ unit: 'binary', maxLength: 300 }), fc.double(), async (text, value) => {
+      fc.property(fc.string({ unit: 'binary', maxLength: 300 }), fc.double(), async (text, value) => {
         const families = [
           gaugeFamily('etcdoc_a', 'A "help" with a \\ in it.', [
             [{ member: text, member_id: '1' }, value],

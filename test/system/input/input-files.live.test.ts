@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { constants, gunzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
 import { compressors, compressWith, createArchive } from '../../../lab/files/file-formats.ts';
 import { decompressWith } from '../../../src/system/input/decompress.ts';
@@ -187,7 +187,7 @@ test('reading a truncated or corrupt archive always terminates with classified e
     compressWith('gzip', createArchive('tar', files)),
   ];
   await fc.assert(
-    fc.asyncProperty(fc.constantFrom(...wholes), fc.nat(), fc.option(fc.nat(255)), async (whole, place, byte) => {
+    fc.property(fc.constantFrom(...wholes), fc.nat(), fc.option(fc.nat(255)), async (whole, place, byte) => {
       const at = place % whole.length;
       const all = await read(byte === null ? whole.subarray(0, at) : Buffer.from(whole).fill(byte, at, at + 1));
       expect(all.filter(({ why, fault }) => why !== undefined && fault === undefined)).toEqual([]);

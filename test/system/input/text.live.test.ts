@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';
 import { compressWith, textEncoders } from '../../../lab/files/file-formats.ts';
 import { decodeText, decodeTextStream, readSmallText, splitLineBatches } from '../../../src/system/input/text.ts';
@@ -19,7 +19,7 @@ const texts = fc
 
 test.each(Object.entries(textEncoders))('decodes %s whole and in any chunks', (_, save) =>
   fc.assert(
-    fc.asyncProperty(texts, fc.integer({ min: 1, max: 7 }), async (text, size) => {
+    fc.property(texts, fc.integer({ min: 1, max: 7 }), async (text, size) => {
       const bytes = save(text);
       const pieces = [bytes.subarray(0, 16)];
       for (let at = 16; at < bytes.length; at += size) pieces.push(bytes.subarray(at, at + size));
@@ -34,7 +34,7 @@ test('a line of Windows-1252 in a file of UTF-8', () =>
 
 test('reassembles lines from any chunks and truncates long ones', () =>
   fc.assert(
-    fc.asyncProperty(fc.array(fc.string({ unit: fc.constantFrom('a', 'b', 'c', '\n') })), async (pieces) => {
+    fc.property(fc.array(fc.string({ unit: fc.constantFrom('a', 'b', 'c', '\n') })), async (pieces) => {
       const expected = pieces.join('').split('\n');
       const last = expected.pop() ?? '';
       const lines = await Array.fromAsync(splitLineBatches(stream(pieces), 4));

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
 import { createAuthority, issueClientCert } from '../../../lab/cluster/certificates.ts';
 import { listUnreadableCertificates } from '../../../src/collector/poll/certificate-expiry.ts';
@@ -170,10 +170,10 @@ test('uses and reports the valid CAs of a damaged bundle, and keeps an intact bu
   expect(() => readTrustedCas(writeFile('ca', ca.slice(0, 200)))).toThrow('is damaged');
 });
 
-test('no edit to a bundle drops a certificate silently', () => {
+test('no edit to a bundle drops a certificate silently', async () => {
   const bundle = ca + otherCa + cert;
   const place = fc.nat(bundle.length);
-  fc.assert(
+  await fc.assert(
     fc.property(place, fc.nat(200), fc.string({ maxLength: 5 }), (at, lost, put) => {
       const changed = bundle.slice(0, at) + put + bundle.slice(at + lost);
       const errorText = captureError({ ca: changed });

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { type ChartId, chartIds } from '../../../src/model/core/traits.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { bundleInk } from './bundled-ink.ts';
 import { openInk, type Size } from './ink-terminal.ts';
@@ -52,7 +52,7 @@ const paintCells = (cells: Line) => cells.map(([style, text]) => styles[style]?.
 
 test('after any frame sequence, the terminal matches a fresh render of the last frame', async () => {
   await fc.assert(
-    fc.asyncProperty(size, fc.array(step, { minLength: 2, maxLength: 6 }), async (firstSize, steps) => {
+    fc.property(size, fc.array(step, { minLength: 2, maxLength: 6 }), async (firstSize, steps) => {
       const terminal = openInk(ink, firstSize);
       let lastSize: Size = firstSize;
       let lines: readonly Line[] = Array.from({ length: 6 }, () => []);

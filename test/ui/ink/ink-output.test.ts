@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import WholeOutput from '../../../node_modules/ink/build/output.js';
 import Output from '../../../src/ui/ink/output.ts';
@@ -89,7 +89,7 @@ describe("the bundle's output matches Ink's", () => {
     ['blocks and braille', [{ x: 3, y: 2, text: '▁▇│⣿' }]],
   ])('%s', (_, steps) => expectSame(steps));
 
-  test('for any text at any position', () => {
+  test('for any text at any position', async () => {
     const text = fc
       .tuple(fc.constantFrom('a', 'mem 1 ', '▇▁', '日本', 'é', 'x\u0301', '  '), fc.boolean())
       .map(([plain, styled]) => (styled ? red(plain) : plain));
@@ -102,7 +102,7 @@ describe("the bundle's output matches Ink's", () => {
       .tuple(fc.nat(20), fc.nat(20), fc.nat(3), fc.nat(4))
       .map(([x, wide, y, high]) => makeClip(x, x + wide, y, y + high));
     const clipped = fc.tuple(clip, fc.array(write)).map(([inside, writes]): Step[] => [inside, ...writes, 'unclip']);
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(
           fc.oneof(

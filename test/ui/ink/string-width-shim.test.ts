@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import stringWidth from 'string-width';
 import { expect, test } from 'vitest';
 import shim from '../../../src/ui/ink/string-width.ts';
@@ -23,7 +23,7 @@ test.each([
 /** ESC is excluded, because parsers disagree on the width of an incomplete escape sequence. */
 const escapeCode = 0x1b;
 
-test('matches string-width for the characters that the UI uses', () => {
+test('matches string-width for the characters that the UI uses', async () => {
   const drawn = fc.oneof(
     fc.integer({ min: 0x00, max: 0x7f }).filter((code) => code !== escapeCode),
     fc.integer({ min: 0xa1, max: 0x24f }).filter((code) => code !== 0xa9 && code !== 0xad && code !== 0xae),
@@ -31,7 +31,7 @@ test('matches string-width for the characters that the UI uses', () => {
     fc.integer({ min: 0x2800, max: 0x28ff }),
     fc.integer({ min: 0x4e00, max: 0x9fff }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(drawn), (codes) => {
       const text = codes.map((code) => String.fromCodePoint(code)).join('');
       expect(shim(text)).toBe(stringWidth(text));

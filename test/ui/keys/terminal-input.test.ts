@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { createInputFilter } from '../../../src/ui/keys/terminal-input.ts';
 
@@ -24,9 +24,9 @@ test.each([
   expect(feed(`j\x1b]11;${color}k`)).toEqual({ passed: 'jk', events });
 });
 
-test('a reply is found wherever it is split after its first two bytes', () => {
+test('a reply is found wherever it is split after its first two bytes', async () => {
   const reply = '\x1b]11;rgb:ffff/ffff/ffff\x1b\\';
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uniqueArray(fc.integer({ min: 2, max: reply.length })), (cuts) => {
       const ends = [...cuts.toSorted((a, b) => a - b), reply.length];
       const chunks = ends.map((end, index) => reply.slice(ends[index - 1] ?? 0, end));
@@ -35,10 +35,12 @@ test('a reply is found wherever it is split after its first two bytes', () => {
   );
 });
 
-test('other input passes unchanged, and Esc is not held back', () => {
+test('other input passes unchanged, and Esc is not held back', async () => {
   expect(feed('\x1b').passed).toBe('\x1b');
   expect(feed('\x1b]', 'q').passed).toBe('\x1b]q');
-  fc.assert(fc.property(fc.array(fc.string()), (chunks) => void expect(feed(...chunks).passed).toBe(chunks.join(''))));
+  await fc.assert(
+    fc.property(fc.array(fc.string()), (chunks) => void expect(feed(...chunks).passed).toBe(chunks.join(''))),
+  );
 });
 
 test('the device attributes end the query', () => {

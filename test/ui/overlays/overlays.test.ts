@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { optionalColumns } from '../../../src/ui/members/columns.ts';
 import { overlays } from '../../../src/ui/overlays/overlays.tsx';

@@ -165,8 +165,7 @@ async function* replayHead(head: Buffer): AsyncGenerator<Buffer, void> {
 
 /** `run` is the same for all parts of a rotated recording. */
 type OwnFile =
-  | { readonly kind: 'report' }
-  | { readonly kind: 'recording'; readonly run: string; readonly number: number };
+  { readonly kind: 'report' } | { readonly kind: 'recording'; readonly run: string; readonly number: number };
 
 function identifyOwnFile({ name, head }: InputFile): OwnFile | undefined {
   const start = isText(head.subarray(0, 16)) ? decodeText(head.subarray(0, 512)) : '';

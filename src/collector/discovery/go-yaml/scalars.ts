@@ -17,7 +17,7 @@ export function readPlainScalar(cursor: YamlCursor, context: YamlContext): strin
   const stop = context === 'flow' ? plainStops.flow : plainStops.block;
   const ahead = { ...cursor };
   let value = '';
-  for (let gap = ''; ; ) {
+  for (let gap = ''; ;) {
     stop.lastIndex = ahead.offset;
     const line = cursor.text.slice(ahead.offset, stop.exec(cursor.text)?.index).replace(/(?<![ \t])[ \t]+$/, '');
     if (line === '') return value;
@@ -35,7 +35,7 @@ export function readQuotedScalar(cursor: YamlCursor): string {
   const start = cursor.offset;
   const quote = takePattern(cursor, /['"]/y);
   const pieces = quote === '"' ? /[ \t\n]+|["\\]|[^ \t\n"\\]+/y : /[ \t\n]+|''?|[^ \t\n']+/y;
-  for (let value = ''; ; ) {
+  for (let value = ''; ;) {
     const piece = takePattern(cursor, pieces);
     if (piece === undefined) throw new YamlSyntaxError(cursor, 'a quote is not closed', start);
     if (piece === quote) return value;

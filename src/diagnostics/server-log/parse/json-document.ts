@@ -92,7 +92,7 @@ export function createJsonDocument(emit: LogTextHandler): JsonDocument {
 
   function write(chunk: string, lineNumber: number): void {
     hasBegun = true;
-    for (let from = 0; from < chunk.length; ) {
+    for (let from = 0; from < chunk.length;) {
       const isOutside = nesting.depth === listDepth();
       const index = findBoundary(chunk, from, isOutside);
       const [text, token] = [chunk.slice(from, index < 0 ? undefined : index), chunk.charAt(index)];

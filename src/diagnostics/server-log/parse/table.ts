@@ -71,7 +71,7 @@ function hasOpenQuote(text: string, separator: string): boolean {
 
 function splitCells(text: string, separator: string): string[] {
   const cells: string[] = [];
-  for (let index = 0; index <= text.length; ) {
+  for (let index = 0; index <= text.length;) {
     const closed = text[index] === '"' ? findClosingQuote(text, index) : index;
     const next = text.indexOf(separator, closed);
     const end = next < 0 ? text.length : next;

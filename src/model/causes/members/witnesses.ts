@@ -14,8 +14,7 @@ import { getPeerConnections } from '../evidence.ts';
 
 /** How a connection failed. `dropped` got no response to the TCP handshake, and `silent` none after it. */
 export type ConnectFailure =
-  | ('closed' | 'no-route' | 'dropped' | 'silent' | 'reset')
-  | ('forbidden' | 'unresolved' | 'lost-by-peers' | 'other');
+  ('closed' | 'no-route' | 'dropped' | 'silent' | 'reset') | ('forbidden' | 'unresolved' | 'lost-by-peers' | 'other');
 
 /** What is known about a member that does not respond. An undefined field means that the witness cannot say. */
 export type Witnesses = {

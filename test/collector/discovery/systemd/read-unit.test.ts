@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { hostname, tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { writeHostFile } from '../../../../lab/hosts/write-host.ts';
 import { openHost } from '../../../../src/collector/discovery/host-files.ts';
@@ -168,22 +168,22 @@ describe('environment files', () => {
 
 const anyText = fc.string({ unit: fc.constantFrom(...`ab \t\n"'\\$%#;=é`) });
 
-test('quoted arguments round-trip', () => {
+test('quoted arguments round-trip', async () => {
   const quoted = (word: string) => `"${word.replace(/[\\"]/g, '\\$&').replaceAll('\n', '\\n')}"`;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(anyText), (words) => {
       expect(splitUnitValue(words.map(quoted).join(' '), true)).toEqual(words);
     }),
   );
 });
 
-test('variables round-trip through an environment file', () => {
+test('variables round-trip through an environment file', async () => {
   const quotes = [
     (value: string) => `'${value.replaceAll("'", `'"'"'`)}'`,
     (value: string) => `"${value.replace(/[\\"$`]/g, '\\$&')}"`,
   ];
   const written = fc.array(fc.tuple(fc.constantFrom('A', 'B', '_c1'), anyText, fc.constantFrom(...quotes)));
-  fc.assert(
+  await fc.assert(
     fc.property(written, (variables) => {
       const text = variables.map(([name, value, quote]) => `${name}=${quote(value)}\n`).join('# "\n');
       expect(parseUnitEnvFile(text)).toEqual(Object.fromEntries(variables));
@@ -191,8 +191,8 @@ test('variables round-trip through an environment file', () => {
   );
 });
 
-test('no unit file content makes parsing throw', () => {
-  fc.assert(
+test('no unit file content makes parsing throw', async () => {
+  await fc.assert(
     fc.property(arbitraryUnitFiles, ({ unit, environmentFiles }) => {
       writeFiles({ [`${adminDirectory}/etcd.service`]: unit });
       expect(read()?.args.length).toBeGreaterThanOrEqual(0);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 /** The files of a systemd service. Drop-ins are keyed by `directory/name`, and environment files by name. */
 export type UnitFiles = {

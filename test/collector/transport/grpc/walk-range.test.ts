@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { EtcdError } from '../../../../src/collector/transport/etcd-error.ts';
 import { toPrefixRange, unboundedKey } from '../../../../src/collector/transport/grpc/key-ranges.ts';
@@ -41,7 +41,7 @@ async function walk(given: readonly Buffer[], { prefix = '', valueBytes = 0, mor
 test('yields every key once and in order, for arbitrary key bytes', async () => {
   const key = fc.array(fc.constantFrom(0, 1, 47, 48, 97, 254, 255), { minLength: 1, maxLength: 6 });
   const keySets = fc.uniqueArray(key, { selector: String, maxLength: 400, size: 'max' });
-  const property = fc.asyncProperty(
+  const property = fc.property(
     keySets,
     fc.constantFrom('', '/'),
     fc.constantFrom(0, 600_000),

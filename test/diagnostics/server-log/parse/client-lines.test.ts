@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { createClientLineReader } from '../../../../src/diagnostics/server-log/parse/client-lines.ts';
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { maxLogLineChars } from '../../../../src/diagnostics/server-log/parse/line-meta.ts';
 import { createEntryReader, readLogEntries } from '../../../../src/diagnostics/server-log/parse/read-entries.ts';
@@ -26,8 +26,8 @@ const runs = { numRuns: 600 };
 describe('lines that a terminal has wrapped', () => {
   const wrap = (line: string, width: number) => line.match(new RegExp(`.{1,${width}}`, 'g')) ?? [];
 
-  test('are joined at any width', () => {
-    fc.assert(
+  test('are joined at any width', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 40, max: 220 }), prefixes, (width, prefix) => {
         const lines = [apply, capnslogLine, slowFsyncLine, capnslogLine, apply].map((line) => prefix + line);
         expect(parseEntries(...lines.flatMap((line) => wrap(line, width)))).toEqual(parseEntries(...lines));
@@ -50,9 +50,9 @@ describe('lines that a terminal has wrapped', () => {
 describe('a truncated line', () => {
   const marks = fc.constantFrom('>', '...', '…', '$');
 
-  test('is kept, without partial values', () => {
+  test('is kept, without partial values', async () => {
     const [whole] = parseEtcdLines(apply);
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.integer({ min: 9, max: apply.length - 1 }),
         fc.oneof(marks, fc.constant('')),
@@ -71,8 +71,8 @@ describe('a truncated line', () => {
     );
   });
 
-  test('is kept in the legacy format, without partial durations', () => {
-    fc.assert(
+  test('is kept in the legacy format, without partial durations', async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 28, max: capnslogLine.length - 1 }), marks, prefixes, (length, mark, prefix) => {
         const [gist, ...more] = summarizeEntries(parseEntries(prefix + capnslogLine.slice(0, length) + mark));
         expect(more).toEqual([]);

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import {
   capnslogLine,
@@ -37,10 +37,10 @@ describe.each([...namedEnvelopes, ...unnamedEnvelopes])('inside of %s', (_, wrap
     ]);
   });
 
-  test('the result is independent of chunking', () => {
+  test('the result is independent of chunking', async () => {
     const whole = parseLogText(text);
     const inPieces = (size: number) => parseLogText(text.match(new RegExp(`[^]{1,${size}}`, 'g')) ?? []);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer({ min: 1, max: 300 }), (size) => void expect(inPieces(size)).toEqual(whole)),
       { numRuns: 5 },
     );
@@ -123,9 +123,9 @@ test.each([
   expect(parseEtcdLines(text)).toEqual([{ at: lineTimeMs, level: 'warning', message: 'slow fdatasync', fields }]);
 });
 
-test('accepts keys in any order', () => {
+test('accepts keys in any order', async () => {
   const orders = fc.shuffledSubarray(Object.entries(own), { minLength: 6 });
-  fc.assert(
+  await fc.assert(
     fc.property(orders, fc.constantFrom(...namedEnvelopes, ...unnamedEnvelopes), (entries, [, wrap]) => {
       expect(parseEtcdLines(wrap([toJson(Object.fromEntries(entries))], 'etcd'))).toEqual(
         parseEtcdLines(slowFsyncLine),
@@ -138,7 +138,7 @@ test('accepts keys in any order', () => {
 test('parses all lines even if their newlines are missing', () =>
   expect(parseEtcdLines(`${slowFsyncLine} ${slowFsyncLine}${slowFsyncLine}`)).toHaveLength(3));
 
-test('never throws on a corrupt log', () => {
+test('never throws on a corrupt log', async () => {
   const texts = [...namedEnvelopes, ...unnamedEnvelopes].map(([, wrap]) => wrap(lines, 'etcd'));
   const piece = fc
     .tuple(fc.constantFrom(...texts), fc.nat(900), fc.nat(400))
@@ -146,7 +146,7 @@ test('never throws on a corrupt log', () => {
   const pieces = fc.array(fc.oneof(piece, fc.constantFrom(...'\n{}[]"\\,'), fc.json({ maxDepth: 3 })), {
     maxLength: 12,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(pieces, (all) =>
       parseLogText(all).entries.every((one) => !Number.isNaN(one.kind === 'etcd' ? one.line.at : one.at)),
     ),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type MemberPlan, makePage, toMemberId } from '../../../../lab/samples/samples.ts';
 import { createMonitor } from '../../../../src/model/monitor.ts';
@@ -58,7 +58,7 @@ test.each<[string, Poll[], Report[], Report[]]>([
   ['replies arrive late', ['refused', 'late status', 'refused', 'late status', 'refused'], [1], [1]],
 ])('one kill is one exit if %s', (_, c, a, b) => expectOneExit(simulateKill(c, a, b)));
 
-test('one kill is one exit in any mix of late and failed polls', () => {
+test('one kill is one exit in any mix of late and failed polls', async () => {
   const poll = fc.constantFrom(...(Object.keys(polls) as Poll[]));
   const reports = fc
     .tuple(fc.nat(3), fc.integer({ min: 1, max: 3 }), fc.array(fc.boolean(), { minLength: 6, maxLength: 6 }))
@@ -69,7 +69,7 @@ test('one kill is one exit in any mix of late and failed polls', () => {
       }),
       times,
     ]);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(poll, { maxLength: 6 }), reports, reports, (c, a, b) =>
       expectOneExit(simulateKill([...c, 'refused'], a, b)),
     ),

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { sampleCluster } from '../../../../lab/samples/samples.ts';
 import { packBlock, unpackValue } from '../../../../src/model/history/store/sample-codec.ts';
@@ -31,8 +31,8 @@ const { value } = fc.letrec((tie) => ({
   ),
 }));
 
-test('any value round-trips against any base', () => {
-  fc.assert(
+test('any value round-trips against any base', async () => {
+  await fc.assert(
     fc.property(value, fc.array(value), (base, values) => {
       const block = packBlock(base, values);
       const unpacked = values.map((_, index) => unpackValue(block, index));
