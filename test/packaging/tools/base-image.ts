@@ -45,6 +45,8 @@ export async function writeBaseImage({ programs, librariesFor, env }: BaseImage,
     await mkdir(join(root, directory), { recursive: true });
   const users = ['root:x:0:0:root:/root:/sbin/nologin', 'nonroot:x:65532:65532:nonroot:/home/nonroot:/sbin/nologin'];
   await writeFile(join(root, 'etc/passwd'), `${users.join('\n')}\n`);
+  // The loader needs its cache to find a library outside the default directories.
+  await copyIntoImage(root, { from: '/etc/ld.so.cache', to: '/etc/ld.so.cache' });
   for (const { from, to } of programs) {
     await copyIntoImage(root, { from, to });
     for (const library of await listSharedLibraries(from)) await copyIntoImage(root, { from: library, to: library });
