@@ -38,7 +38,7 @@ async function compile(): Promise<string> {
   removeAtExit(directory);
   const program = join(directory, 'delay-fsync');
   const source = join(import.meta.dirname, 'delay-fsync.c');
-  // This selects C23. GCC 13, which GitHub's runners have, knows it only by this name.
+  // c2x is an alias of c23 that GCC 13 on GitHub's runners also accepts.
   await promisify(execFile)('cc', ['-std=c2x', '-pthread', '-o', program, source]);
   return program;
 }

@@ -1,16 +1,17 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, lstatSync, mkdirSync, rmSync } from 'node:fs';
+import { existsSync, lstatSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { basename, join } from 'node:path';
 
 // npm runs this after `npm ci` and before packing, which includes installs from git.
-// It is JavaScript, so that an older Node.js gets as far as the error about its version.
+// It is JavaScript, so that an older Node.js can run it and print the version error.
 
 const { npm_config_global: global, npm_config_global_prefix: prefix = '' } = process.env;
 const isClone = basename(process.cwd()).startsWith('git-clone');
 const run = (file, ...args) => execFileSync(file, args, { stdio: 'inherit' });
 
-if (Number.parseInt(process.versions.node, 10) < 26) {
-  console.error(`etcdoc needs Node.js 26 or later, but this is ${process.versions.node}.`);
+const minimumMajor = JSON.parse(readFileSync('package.json', 'utf8')).engines.node.replace('>=', '');
+if (Number.parseInt(process.versions.node, 10) < Number(minimumMajor)) {
+  console.error(`etcdoc needs Node.js ${minimumMajor} or later, but this is ${process.versions.node}.`);
   process.exit(1);
 }
 if (isClone && global === 'true' && !existsSync('node_modules')) prepareClone();

@@ -79,6 +79,7 @@ export const bundleOptions = {
 export const programOptions = {
   ...bundleOptions,
   plugins: [...bundleOptions.plugins, lazyBuiltins],
-  target: 'node26',
+  // An older Node.js must be able to parse the bundle, so that it prints etcdoc's version error.
+  target: 'node22',
   banner: { js: banner },
 } satisfies BuildOptions;

@@ -5,7 +5,7 @@ export const version: string = manifest.version;
 
 const minimumMajor = 26;
 
-/** The bundle is built for this version of Node.js, and is not tested on older ones. */
+/** Rejects a Node.js that is older than `engines` allows, because it lacks built-ins that etcdoc uses. */
 export function checkNodeVersion(current: string = process.versions.node): void {
   if (Number.parseInt(current, 10) >= minimumMajor) return;
   throw new UsageError(`Node ${current} is too old`, `run etcdoc with Node ${minimumMajor} or later`);
