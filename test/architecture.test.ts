@@ -81,6 +81,7 @@ describe('this project', () => {
       'formatCsvCell',
       'formatDiagnosticResult',
       'groupTlsErrors',
+      'listCommands',
       'trimPeriod',
     ];
     expect([...new Set(findTextEdits(sources))].sort()).toEqual([...ofOutsideText, ...ofLayout].sort());

@@ -39,27 +39,23 @@ type Detail = {
   /** The advice, once the stages have begun. */
   readonly hasReminder: boolean;
   readonly hasNotes: boolean;
-  readonly hasRerun: boolean;
   readonly hasGaps: boolean;
-  readonly isDense: boolean;
 };
 
 const fullDetail: Detail = {
   ...{ plan: 'list', sources: 'all', maxCautions: Number.POSITIVE_INFINITY },
-  ...{ hasEvidence: true, hasReminder: true, hasNotes: true, hasRerun: true, hasGaps: true, isDense: false },
+  ...{ hasEvidence: true, hasReminder: true, hasNotes: true, hasGaps: true },
 };
 
 const leastDetail: Detail = {
   ...{ plan: 'none', sources: 'none', maxCautions: 0 },
-  ...{ hasEvidence: false, hasReminder: false, hasNotes: false, hasRerun: false, hasGaps: false, isDense: true },
+  ...{ hasEvidence: false, hasReminder: false, hasNotes: false, hasGaps: false },
 };
 
 /** The most important first. Each is added if it still fits. */
 const additions: readonly Partial<Detail>[] = [
-  { hasRerun: true },
   { plan: 'line' },
   { sources: 'chosen' },
-  { isDense: false },
   { maxCautions: 1 },
   { sources: 'all' },
   { hasReminder: true },
@@ -74,7 +70,8 @@ const additions: readonly Partial<Detail>[] = [
 export function formatGuideText(guide: RescueGuide, showsAll = false): PrintableText {
   if (showsAll) return cleanLines(joinSections(listAllSections(guide), true));
   const format = (detail: Detail) => joinSections(listScreenSections(guide, detail), detail.hasGaps);
-  let detail = leastDetail;
+  // However long its block is, a step names the data that it uses, and the choice to rebuild comes with a caution.
+  let detail: Detail = { ...leastDetail, ...(guide.begin === undefined ? { sources: 'chosen' } : { maxCautions: 1 }) };
   for (const addition of additions)
     if (countRows(format({ ...detail, ...addition })) <= maxRows) detail = { ...detail, ...addition };
   return cleanLines(format(detail));
@@ -98,21 +95,20 @@ function listAllSections(guide: RescueGuide): string[] {
 /** The next step comes last, so that it is on the screen even if the rest does not fit. */
 function listScreenSections(guide: RescueGuide, detail: Detail): string[] {
   const { advice = [], stages = [], notes = [], begin } = guide;
-  const { isDense } = detail;
   const next = findNextStage(guide);
   if (next === undefined)
     return [
       ...listSituation(guide, { ...detail, hasEvidence: detail.hasEvidence || guide.sources === undefined }),
       ...listDataSections(guide, { ...detail, sources: 'all' }),
       detail.plan === 'list' ? formatPlan(stages, detail) : '',
-      section('WHAT TO DO', formatRescueSteps([...advice, ...notes], '', { isDense, isBrief: true })),
+      section('WHAT TO DO', formatRescueSteps([...advice, ...notes], '', { isBrief: true })),
     ];
   const context = [...listSituation(guide, detail), ...listDataSections(guide, detail)];
   if (begin !== undefined)
     return [
       ...context,
-      section('NEXT', formatRescueSteps(advice, '', { isDense, isBrief: true })),
-      section('ONLY IF THAT FAILS', formatPlan(stages, detail) + formatRescueSteps(begin, '', { isDense })),
+      section('NEXT', formatRescueSteps(advice, '', { isBrief: true })),
+      section('ONLY IF THAT FAILS', formatPlan(stages, detail) + formatRescueSteps(begin, '')),
     ];
   const reminder = detail.hasReminder ? advice.filter((step) => typeof step === 'string').slice(0, 1) : [];
   return [
@@ -120,15 +116,15 @@ function listScreenSections(guide: RescueGuide, detail: Detail): string[] {
     wrapParagraphs(reminder.map((text) => `Still better: ${text}.`)),
     detail.hasNotes ? section('NOTES', formatRescueSteps(notes, '  ')) : '',
     formatPlan(stages, detail),
-    wrapParagraph(next.title, 'NEXT: ') + formatRescueSteps(next.steps, '', { isDense }),
+    wrapParagraph(next.title, 'NEXT: ') + formatRescueSteps(next.steps, ''),
     formatRerun(guide, detail),
   ];
 }
 
-function formatRerun({ rerun, cautions = [] }: RescueGuide, { hasRerun, isDense, maxCautions }: Detail): string {
-  if (!hasRerun || rerun === undefined) return '';
+function formatRerun({ rerun, cautions = [] }: RescueGuide, { maxCautions }: Detail): string {
+  if (rerun === undefined) return '';
   const areCautionsHidden = maxCautions === 0 && cautions.length > 0;
-  const more = isDense ? '' : `; --all shows ${areCautionsHidden ? plural(cautions, '# caution') : 'more'}`;
+  const more = `; --all shows ${areCautionsHidden ? plural(cautions, '# caution') : 'more'}`;
   // A heading would take a row from the details.
   return wrapBareCommand({ command: rerun, remark: `run next${more}` }, 0);
 }

@@ -15,6 +15,7 @@ import {
   planQuorum,
   programs,
 } from './evidence.ts';
+import { expectOneScreen } from './screen-rows.ts';
 
 const local = makeDataDir('a', 188);
 const clusterId = local.wal?.clusterId ?? '';
@@ -52,7 +53,7 @@ test('both commands name both sides and their losses, and offer neither a start 
   const guide = planQuorum({ local, work }, { view, probed, histories });
   const text = formatGuideText(guide);
   await expect(text).toMatchFileSnapshot('../../goldens/rescue/other-history.txt');
-  expect(text.trimEnd().split('\n').length).toBeLessThanOrEqual(23);
+  expectOneScreen(text);
   expect(text).not.toMatch(/systemctl start|rescue member/);
   expect(guide.hasOtherHistory).toBe(true);
   expect(guide).toMatchObject(planMember({}, { view, histories, files: { local, work, given: [] } }, ['a']));

@@ -13,6 +13,7 @@ import {
   planMember,
   planQuorum,
 } from './evidence.ts';
+import { expectOneScreen } from './screen-rows.ts';
 
 const dataDir = '/var/lib/etcd';
 
@@ -62,21 +63,18 @@ function planEachStage(distribution: DistributionId): RescueGuide[] {
   ];
 }
 
-const countRows = (text: string) =>
-  text
-    .trimEnd()
-    .split('\n')
-    .reduce((rows, line) => rows + Math.max(1, Math.ceil(line.length / 80)), 0);
-
-test.each(['systemd', 'kubeadm'] as const)('each stage on %s leaves a row of 24 for the prompt', async (id) => {
-  const guides = planEachStage(id);
-  expect(guides.map(getNextStage).join(' ')).toBe(
-    'snapshot snapshot fence fence copy restore install start snapshot remove add join promote',
-  );
-  const texts = guides.map((guide) => formatGuideText(guide));
-  await expect(texts.join('\n=====\n')).toMatchFileSnapshot(`../../goldens/rescue/${id}-screens.txt`);
-  for (const text of texts) expect.soft(countRows(text), text).toBeLessThanOrEqual(23);
-});
+test.each(['systemd', 'kubeadm'] as const)(
+  'each stage on %s fits one screen, unless its block is too long',
+  async (id) => {
+    const guides = planEachStage(id);
+    expect(guides.map(getNextStage).join(' ')).toBe(
+      'snapshot snapshot fence fence copy restore install start snapshot remove add join promote',
+    );
+    const texts = guides.map((guide) => formatGuideText(guide));
+    await expect(texts.join('\n=====\n')).toMatchFileSnapshot(`../../goldens/rescue/${id}-screens.txt`);
+    for (const text of texts) expectOneScreen(text);
+  },
+);
 
 test('no command of the rebuild is shown while a start can still restore quorum', () => {
   const [first = ''] = planEachStage('systemd').map((guide) => formatGuideText(guide));

@@ -27,8 +27,10 @@ export function toShellPaths({ dataDir, walDir }: DataPaths) {
 }
 
 /** Sets the variables that `script` uses. */
-export const definePaths = ({ dataDir }: DataPaths, script: string): string =>
-  sh`d=${dataDir};` + (script.includes('$db') ? ' db=$d/member/snap/db;' : '');
+export const definePaths = ({ dataDir }: DataPaths, script: string): string[] => [
+  sh`d=${dataDir};`,
+  ...(script.includes('$db') ? ['db=$d/member/snap/db;'] : []),
+];
 
 /** `path` is a shell word, here and below. */
 export const runIfExists = (path: string, command: string): string => `{ [ ! -e ${path} ] || ${command}; }`;

@@ -26,9 +26,9 @@ export type StepRecord = {
   readonly undo: string;
 };
 
-/** `command` consists of the statements in `prelude`, which change nothing, and those in `body`. */
+/** `command` consists of the definitions in `setup` and the `statements`. With a setup, it runs in a subshell. */
 export type GuardedStep = CommandStep &
-  Pick<StepRecord, 'effect' | 'undo'> & { readonly prelude: readonly string[]; readonly body: readonly string[] };
+  Pick<StepRecord, 'effect' | 'undo'> & { readonly setup: readonly string[]; readonly statements: readonly string[] };
 
 export type RescueStep = Step | GuardedStep;
 
@@ -47,14 +47,15 @@ export function renderStep(record: StepRecord): GuardedStep {
     .filter(isPresent)
     .map(shorten)
     .map((command, index, all) => (index < all.length - 1 ? `${command} &&` : command));
-  const variables = paths && definePaths(paths, [...checks, ...commands].join());
-  const setup = [guards.length > 0 && defineDie, variables, longPath !== undefined && sh`s=${longPath};`]
-    .filter(isPresent)
-    .join(' ');
-  const prelude = setup === '' ? [] : [`(${setup}`, ...checks];
-  const body = setup === '' ? commands : commands.with(-1, `${commands.at(-1)})`);
+  const statements = [...checks, ...commands];
+  const variables = paths ? definePaths(paths, statements.join()) : [];
+  const setup = [guards.length > 0 && defineDie, ...variables, longPath !== undefined && sh`s=${longPath};`].filter(
+    isPresent,
+  );
+  const script = [...setup, ...statements].join(' ');
+  const command = setup.length > 0 ? `(${script})` : script;
   const where = isMember ? `on ${host.label}` : host;
-  return { where, needsShell: isMember, command: [...prelude, ...body].join(' '), prelude, body, remark, effect, undo };
+  return { where, needsShell: isMember, command, setup, statements, remark, effect, undo };
 }
 
 const defineDie = 'die() { echo "Not run: $1"; exit 1; };';
