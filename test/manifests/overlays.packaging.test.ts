@@ -67,6 +67,14 @@ describe.each(Object.entries(distributions))('with-certs/%s', (distribution, [ca
     expect(mounted.size).toBe(4);
   });
 
+  test('selects the deprecated master label only where old releases need it', async () => {
+    const { affinity } = getDaemonSetPod(await rendered).pod;
+    const keys = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms.map(
+      ({ matchExpressions }) => matchExpressions?.[0]?.key.split('/')[1],
+    );
+    expect(keys).toEqual(['etcd', 'control-plane', ...(['rke2', 'k3s'].includes(distribution) ? [] : ['master'])]);
+  });
+
   test('references no CA key or directory that contains one', async () => {
     const text = JSON.stringify(await rendered);
     expect(text).not.toMatch(/ca\.key|ca-key/);
