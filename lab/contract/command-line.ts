@@ -35,7 +35,8 @@ function parseFlagRow(row: string): readonly string[] {
   if (name === undefined) throw new Error(`no flag in ${row}`);
   const [, defaultValue] = /\(default: "?(.*?)"?\)/.exec(row.replaceAll(/\s+/g, ' ')) ?? [];
   return [
-    `${name}${describeValue(value)}`,
+    value === undefined ? name : `${name} with a value`,
+    ...(value === '[' ? [`${name} with or without a value`] : []),
     ...(short === undefined ? [] : [`${short} for ${name}`]),
     ...(defaultValue === undefined ? [] : [`${name}: ${defaultValue} unless given`]),
   ];
@@ -73,8 +74,3 @@ async function probeCompletion(commands: readonly string[]): Promise<Contract> {
 }
 
 const splitWords = (line: string): readonly string[] => sortUnique(line.split(' ').filter((word) => word !== ''));
-
-function describeValue(bracket: string | undefined): string {
-  if (bracket === undefined) return '';
-  return bracket === '<' ? ' with a value' : ' with or without a value';
-}

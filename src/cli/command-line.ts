@@ -78,7 +78,7 @@ const help: HelpSections = {
     ],
   ],
   notes: [
-    'Run etcdoc help COMMAND for its options, etcdoc help CHECK-ID for the runbook of a finding or an alert, etcdoc help connection for the connection options, and etcdoc help config for the config file.',
+    'Run etcdoc help COMMAND for its options, etcdoc help CHECK-ID for the runbook of a finding or an alert and how to silence it, etcdoc help connection for the connection options, etcdoc help config for the config file, and etcdoc help serve for Prometheus.',
   ],
 };
 

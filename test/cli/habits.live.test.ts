@@ -93,6 +93,19 @@ describe('on a running member', () => {
     expect(stderr).toContain('unknown member foo');
   });
 
+  test('--can-drain without a name asks about the member on this host', async () => {
+    const { code, stdout } = await run('check', '--can-drain', '--window', '0.5');
+    expect(code).toBe(1);
+    expect(stdout).toMatch(new RegExp(`^${cluster.members[0]?.name}: NO`));
+  });
+
+  test('--can-drain without a name does not guess on another host', async () => {
+    const replay = ['--replay', 'test/fixtures/rehearsal/laptop.ndjson.gz'];
+    const { code, stderr } = await runProgram(['check', '--can-drain', ...replay]);
+    expect(code).toBe(2);
+    expect(stderr).toContain('no single member on this host');
+  });
+
   test('snapshot save FILE saves, and so does snapshot FILE', async () => {
     for (const [name, ...words] of [['saved.db', 'save'], ['status']]) {
       const file = join(directory, name ?? '');

@@ -41,7 +41,7 @@ export function formatCheckHelp(id: string): string | undefined {
   if (section === undefined) return undefined;
   // The config file defines the meaning of a user's threshold.
   const meaning = check && !isThresholdId(check.id) ? `${describeCheck(check)}\n` : '';
-  return `${meaning}Runbook: ${convertToText(section)}`;
+  return `${meaning}Runbook: ${convertToText(section)}${check && meaning ? explainSilencing(check) : ''}`;
 }
 
 function describeCheck({ id, title, alertText, inputs, metric, effect }: Check): string {
@@ -53,6 +53,16 @@ function describeCheck({ id, title, alertText, inputs, metric, effect }: Check):
     entry?.help,
   ];
   return wrapParagraphs(sentences.filter(isPresent));
+}
+
+function explainSilencing({ id, metric }: Check): string {
+  // Disabling these checks would hide a disk that becomes slow.
+  const isDiskLatency = metric === 'walFsyncP99' || metric === 'backendCommitP99';
+  const [effect, ...lines] = isDiskLatency
+    ? ['accept disks that have always been modest', 'accept_modest_disks: true']
+    : ['silence this check', 'checks:', `  ${id}: false  # or { for: 1h } to delay its alert`];
+  const intro = wrapParagraph(`To ${effect}, add this to /etc/etcdoc/config.yaml (see etcdoc help config):`);
+  return `\n${intro}\n    thresholds:\n${lines.map((line) => `      ${line}\n`).join('')}`;
 }
 
 /** Handles only the elements that `npm run generate` writes. Commands are not wrapped, so that they can be pasted. */

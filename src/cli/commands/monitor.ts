@@ -111,7 +111,10 @@ export function createCheckCommand(): Command {
     .addOption(createFailOnOption())
     .addOption(new Option('--once', 'use only two exit codes: 0 if healthy, 1 otherwise').hideHelp())
     .addOption(createRulesOption())
-    .option('--can-drain <member>', 'check whether a member (name, node, id or all) is safe to take down now')
+    .option(
+      '--can-drain [member]',
+      'check whether the member on this host, or another one (name, node, id or all), is safe to take down now',
+    )
     .option('--wait <time>', 'with --can-drain, wait up to this long for a yes, such as 10m', asSeconds(1)('--wait'))
     .option('--write-test', 'with --can-drain, send test writes that change nothing, to verify the disks')
     .addOption(createIgnoreOption('with --can-drain, accept'))
@@ -126,6 +129,7 @@ export function createCheckCommand(): Command {
     examples: [
       ['Check the cluster of this node', 'etcdoc check'],
       ['Get a report that fits on one screen', 'watch etcdoc check --brief'],
+      ['Check whether this node is safe to reboot', 'sudo etcdoc check --can-drain'],
       ['Before a drain, wait until any one member is safe to take down', 'etcdoc check --can-drain all --wait 10m'],
       ['Check whether the cluster is ready for etcd 3.6', 'sudo etcdoc check --upgrade-to 3.6'],
     ],
@@ -157,6 +161,7 @@ export function createServeCommand(): Command {
       ['Monitor the whole cluster with one daemon', 'etcdoc serve --scope cluster'],
     ],
     notes: [
+      'Prometheus scrapes /metrics. The alert rules are in manifests/monitoring/prometheusrule.yaml, in the source and in the npm package, and under /usr/share/doc/etcdoc with the deb and rpm packages. With the Prometheus Operator, run kubectl apply -k manifests/monitoring in the source, which adds a Grafana dashboard too.',
       'Each option also has an ETCDOC_* variable and a key under serve: in the config file. The daemon reloads that file when it changes, and on SIGHUP.',
     ],
     exitCodes: [

@@ -19,9 +19,9 @@ export const closeSwitches = (args: readonly string[], options: readonly Option[
   args.map((arg, index) => {
     const next = args[index + 1];
     const isBeforeOperand = next !== undefined && !isFlag(next) && parseBoolean(next.trim()) === undefined;
-    const { optional, required } = findOption(options, arg) ?? {};
+    const isSwitch = findOption(options, arg)?.flags.endsWith('[bool]');
     // An empty value is an unset variable in a script.
-    return isBeforeOperand && next !== '' && optional && !required ? `${arg}=true` : arg;
+    return isBeforeOperand && next !== '' && isSwitch ? `${arg}=true` : arg;
   });
 
 const isFlag = (arg: string): boolean => /^-./s.test(arg);

@@ -52,6 +52,12 @@ export type Problem = Pick<
 export const toProblem = (source: Cause | Finding, view: ClusterView): Problem =>
   'cause' in source ? fromCause(source) : fromFinding(source, view);
 
+/** Leads from a finding to its help. A critical problem is no time to silence a check. */
+export function describeCheckHelp({ check }: Finding, { findings }: ClusterView): string {
+  const canSilence = !isThresholdId(check) && findings.every(({ severity }) => severity !== 'critical');
+  return `Run etcdoc help ${check} for the runbook${canSilence ? ', and for how to silence the check' : ''}.`;
+}
+
 /** Returns the causes and the unexplained findings in the order of `compareRanks`. Pending ones are left out. */
 export function rankProblems(view: ClusterView, state: ClusterStateId | undefined): readonly Problem[] {
   const unexplained = listUnexplained(view.findings, view.causes);

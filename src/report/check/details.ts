@@ -24,10 +24,11 @@ export const detailsHint = 'Run etcdoc check -v for details.';
 /** What the brief report left out. For a healthy cluster that is only its notes, unless `verbose` is set. */
 export function formatCheckDetails(view: ClusterView, brief: Brief, options: ReportOptions): string {
   const { disabled, from, quick, verbose = false } = options;
-  const { causes, findings, advisories } = formatProblemDetails(view, brief, verbose);
+  const { causes, findings, help, advisories } = formatProblemDetails(view, brief, verbose);
   const members = view.members.filter((member) => !brief.members.includes(member));
   const table = members.length === 0 ? '' : formatMemberTable({ ...view, members }, quick ? statusColumns : undefined);
-  const first = formatSection('MEMBERS', table) + formatSection('CAUSES', causes) + formatSection('FINDINGS', findings);
+  const first =
+    formatSection('MEMBERS', table) + formatSection('CAUSES', causes) + formatSection('FINDINGS', findings) + help;
   if (!verbose && brief.diagnosis.badge.label === 'HEALTHY' && view.rules === undefined) {
     const notes = first + formatSection('NOT MEASURED', formatEndpointErrors(view, bullet));
     return `${notes}${notes === '' ? '' : '\n'}${wrapParagraph(detailsHint)}`;

@@ -1,9 +1,9 @@
 import { getAlertDelay } from '../../model/alerts/alert-delay.ts';
 import { findCheck } from '../../model/checks/custom-thresholds.ts';
 import { trimPeriod } from '../../model/core/message.ts';
-import { type Severity, severityLabels } from '../../model/core/severity.ts';
+import { type Severity, severityLabels, sortBySeverity } from '../../model/core/severity.ts';
 import { formatStep, isPresent, type Optional, type Step } from '../../model/core/step.ts';
-import { describeAlertDelay, type Problem, toProblem } from '../../model/summary/problems.ts';
+import { describeAlertDelay, describeCheckHelp, type Problem, toProblem } from '../../model/summary/problems.ts';
 import { findClusterState } from '../../model/summary/states.ts';
 import type { Finding } from '../../model/view/finding.ts';
 import type { ClusterView } from '../../model/view/view.ts';
@@ -11,7 +11,7 @@ import { wrapLabeled, wrapParagraph, wrapSteps } from '../text-layout.ts';
 import { type Brief, isInfoAdvisory } from './brief.ts';
 import { wrapAdviceRange, wrapManualAdvice } from './numbered-advice.ts';
 
-type ProblemDetails = Readonly<Record<'causes' | 'findings' | 'advisories', string>>;
+type ProblemDetails = Readonly<Record<'causes' | 'findings' | 'help' | 'advisories', string>>;
 
 type DetailsContext = {
   readonly view: ClusterView;
@@ -37,12 +37,16 @@ export function formatProblemDetails(view: ClusterView, brief: Brief, verbose: b
   // The brief report has a note about the usual latency.
   const isNew = (finding: Finding) => !finding.isUsual && !causes.some(({ restates }) => restates.includes(finding));
   const findings = view.findings.filter((finding) => verbose || isNew(finding));
+  const [worst] = sortBySeverity(view.findings).filter(
+    ({ severity, isUsual }) => severity !== 'info' && (verbose || !isUsual),
+  );
   return {
     causes: causes.map((cause) => formatCause(cause, context)).join(''),
     findings: formatFindings(
       findings.filter((finding) => !isInfoAdvisory(finding)),
       context,
     ),
+    help: worst ? `\n${wrapParagraph(describeCheckHelp(worst, view))}` : '',
     advisories: formatFindings(findings.filter(isInfoAdvisory), context),
   };
 }

@@ -1,7 +1,7 @@
 import type { UnknownValue } from '../../model/core/reading.ts';
 import { compareSeverity } from '../../model/core/severity.ts';
 import { metricIds, metricRegistry } from '../../model/metrics/registry.ts';
-import { type Problem, toProblem } from '../../model/summary/problems.ts';
+import { describeCheckHelp, type Problem, toProblem } from '../../model/summary/problems.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { joinLabelsWithCommas } from '../../util/format.ts';
 import type { Line, PaneContext, Tone } from '../pane.ts';
@@ -46,6 +46,8 @@ function drawProblem(problem: Problem, props: PaneContext): Line[] {
   const { severity, headline, certainty = 'high', effect = '', evidence, next, dont = '', basis = '' } = problem;
   const marker = drawMarker(severityToMarker(severity), severity === 'info' ? 'plain' : severity, display);
   const heading = certainty === 'high' ? headline : `${headline} (${certainty} confidence)`;
+  const { source } = problem;
+  const finding = 'cause' in source ? source.explains[0] : source;
   return [
     ...drawText(sanitize(heading, display), columns, 'bold', [marker]),
     ...drawItem('', effect, props),
@@ -53,6 +55,7 @@ function drawProblem(problem: Problem, props: PaneContext): Line[] {
     ...drawSteps(next, formatLabel('do'), props),
     ...drawItem("don't", dont, props),
     ...drawItem('by', basis, props, 'dim'),
+    ...drawItem('', finding ? describeCheckHelp(finding, props.view) : '', props, 'dim'),
     row(columns, []),
   ];
 }

@@ -5,11 +5,13 @@ import type { IgnorableReason } from '../../../model/core/option-values.ts';
 import { timings } from '../../../model/core/timings.ts';
 import {
   assessDrains,
+  type DrainAssessment,
   getDrainExitCode,
   selectDrainsByName,
   sortWorstFirst,
 } from '../../../model/maintenance/can-drain.ts';
 import { isRecentlyStarted, reportsUptime } from '../../../model/maintenance/voter-problems.ts';
+import { isOnThisHost } from '../../../model/sample/access.ts';
 import type { ExitCode } from '../../../model/summary/verdict.ts';
 import { isUnavailable } from '../../../model/view/members/member-state.ts';
 import { isVoter } from '../../../model/view/quorum.ts';
@@ -43,11 +45,16 @@ type RunningProbe = { result?: WriteProbe };
 
 const repeatProgressMs = 30_000;
 
-/** `check --can-drain NAME`: decides how long to keep sampling, and prints the answer. */
-export function createDrainCheck(name: string, { wait, writeTest, ignore, output }: DrainFlags, plan: ConnectionPlan) {
+/** `check --can-drain`: decides how long to keep sampling, and prints the answer. `true` names the local member. */
+export function createDrainCheck(name: string | true, flags: DrainFlags, plan: ConnectionPlan) {
+  const { wait, writeTest, ignore, output } = flags;
   const isAll = name === 'all';
-  const assess = (view: ClusterView) =>
-    selectDrainsByName(assessDrains({ ...view, ignoredReasons: ignore }, plan.distribution, plan.connection), name);
+  function assess(view: ClusterView): DrainAssessment[] {
+    const drains = assessDrains({ ...view, ignoredReasons: ignore }, plan.distribution, plan.connection);
+    if (name !== true) return selectDrainsByName(drains, name);
+    const [local, ...others] = view.members.filter(({ sample }) => isOnThisHost(sample));
+    return others.length > 0 ? [] : drains.filter(({ memberId }) => memberId === local?.id);
+  }
   const startedAt = performance.now();
   const waitEndsAt = startedAt + (wait ?? 0) * 1000;
   let firstAt: number | undefined;
@@ -148,7 +155,7 @@ export function createDrainCheck(name: string, { wait, writeTest, ignore, output
       maxMs: ((wait ?? timings.minVoterUptimeSeconds) + (wait === undefined || writeTest ? 10 : 0)) * 1000,
       isRequested: wait !== undefined,
       intervalSeconds: 2,
-      label: wait === undefined ? 'the members until there is enough data' : name,
+      label: 'the members until there is enough data',
     } satisfies SamplingExtension & { label: string },
 
     /** Whether the name matches no member or node, so that measuring any longer is pointless. */
@@ -163,11 +170,11 @@ export function createDrainCheck(name: string, { wait, writeTest, ignore, output
         await print(output === 'json' ? formatCheckJson(view, options) : formatNoMember(view));
         return 3;
       }
-      if (drains.length === 0)
-        throw new UsageError(
-          '--can-drain',
-          `unknown member ${name}; the members are ${joinLabelsWithCommas(view.members)}`,
-        );
+      if (drains.length === 0) {
+        const problem =
+          name === true ? 'etcdoc sees no single member on this host, so name one' : `unknown member ${name}`;
+        throw new UsageError('--can-drain', `${problem}; the members are ${joinLabelsWithCommas(view.members)}`);
+      }
       printEndOfWait(getDrainExitCode(drains, isAll) === 0);
       const exitCode = adjustExitCode(getDrainExitCode(drains, isAll), options);
       const report = { ...buildCheckReport(view, options), exitCode, maintenance: drains.map(toGateJson) };

@@ -53,7 +53,8 @@ export type CheckFlags = ConnectionFlags &
     readonly quick?: boolean | undefined;
     readonly failOn: FailOn;
     readonly once?: boolean | undefined;
-    readonly canDrain?: string | undefined;
+    /** `true` stands for the member on this host. */
+    readonly canDrain?: string | true | undefined;
     readonly upgradeTo?: string | undefined;
     readonly rules: RulesOption;
     readonly verbose?: boolean | undefined;
@@ -125,7 +126,7 @@ async function runQuickCheck(context: CheckSetup): Promise<ExitCode> {
   return printResult(context, measurement, createReporter(flags));
 }
 
-async function runCanDrain(context: CheckSetup, member: string): Promise<ExitCode> {
+async function runCanDrain(context: CheckSetup, member: string | true): Promise<ExitCode> {
   const drainCheck = (await import('./can-drain.ts')).createDrainCheck(member, context.flags, context.plan);
   const enrich: OpenEnricher = async (connection) =>
     (await import('../../../diagnostics/auto/auto-diagnostics.ts')).createLookBack(connection, getWaitMs(context));
