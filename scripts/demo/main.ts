@@ -10,8 +10,9 @@ import { runProgram } from './program.ts';
 
 // Runs `etcdoc top` against a lightly loaded three-member cluster on loopback, and stops the cluster on exit.
 
-const options = parseOrExit('demo', () => parseDemoOptions(process.argv.slice(2)));
 const isTerminal = process.stdout.isTTY === true;
+// A frozen member needs no other tool. Without a terminal, the demo ends before a fault would begin.
+const options = parseOrExit('demo', () => parseDemoOptions(process.argv.slice(2), isTerminal ? 'pause' : 'none'));
 const batchFlags = isTerminal ? [] : ['-b', '-n', '3', '-d', '1'];
 
 await buildIfStale();

@@ -10,8 +10,8 @@ export type DemoOptions = {
   readonly topArgs: readonly string[];
 };
 
-/** Parses `--fault NAME`, `--after SECONDS` (default: 20) and `--etcd RELEASE`. Throws on an invalid value. */
-export function parseDemoOptions(args: readonly string[]): DemoOptions {
+/** Parses `--fault NAME`, `--after SECONDS` (default: 10) and `--etcd RELEASE`. Throws on an invalid value. */
+export function parseDemoOptions(args: readonly string[], defaultFault = 'none'): DemoOptions {
   const topArgs: string[] = [];
   const flags = new Map<string, string>();
   for (let index = 0; index < args.length; index += 1) {
@@ -23,9 +23,9 @@ export function parseDemoOptions(args: readonly string[]): DemoOptions {
       flags.set(name, args[index] ?? '');
     }
   }
-  const faultName = flags.get('fault');
-  const fault = faultName === undefined ? undefined : findByName(demoFaults, faultName);
-  const afterSeconds = Number(flags.get('after') ?? 20);
+  const faultName = flags.get('fault') ?? defaultFault;
+  const fault = faultName === 'none' ? undefined : findByName(demoFaults, faultName);
+  const afterSeconds = Number(flags.get('after') ?? 10);
   if (!(afterSeconds >= 0)) throw new Error('--after must be a number of seconds');
   const requested = flags.get('etcd');
   const etcd = releases.find((release) => release === requested);

@@ -4,7 +4,7 @@ import { parseDemoOptions } from '../../scripts/demo/options.ts';
 test('passes unknown arguments to the program, in order', () => {
   expect(parseDemoOptions(['--window', '30s', '-d', '1'])).toEqual({
     fault: undefined,
-    afterSeconds: 20,
+    afterSeconds: 10,
     topArgs: ['--window', '30s', '-d', '1'],
   });
 });
@@ -21,4 +21,13 @@ test('strips its own flags, with or without =', () => {
   };
   expect(parseDemoOptions(['--fault', 'kill', '--color', 'never', '--after=5'])).toEqual(options);
   expect(parseDemoOptions(['--color', 'never', '--after', '5', '--fault=kill'])).toEqual(options);
+});
+
+test('injects the default fault, unless another one or none is named', () => {
+  const readFault = (...args: string[]) => parseDemoOptions(args, 'pause').fault?.aliases;
+  expect([readFault(), readFault('--fault=kill'), readFault('--fault=none')]).toEqual([
+    expect.arrayContaining(['pause']),
+    expect.arrayContaining(['kill']),
+    undefined,
+  ]);
 });

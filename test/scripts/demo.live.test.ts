@@ -46,7 +46,9 @@ test('without an etcd binary, the demo prints a one-line notice and replays the 
 test('on a terminal the demo opens the UI; q and SIGTERM stop everything it started', async () => {
   for (const end of ['q', 'SIGTERM'] as const) {
     const mark = `${end}-${process.pid}`;
-    const terminal = openTerminal(process.execPath, [...demo, '--window', '30s'], { env: makeMarkedEnv(mark) });
+    const terminal = openTerminal(process.execPath, [...demo, '--window', '30s', '--after', '3600'], {
+      env: makeMarkedEnv(mark),
+    });
     try {
       await terminal.until((screen) => countRespondingMembers(screen) === 3, 'three members');
       expect(terminal.alternateScreen).toBe(true);
