@@ -23,6 +23,8 @@ const phrases = [
   'sync duration of',
   'heartbeat on time',
   'alarm ',
+  'prober detected',
+  'health check for peer',
 ];
 
 const maxEvents = 2000;
@@ -52,9 +54,9 @@ export function parseLogEvents(lines: readonly string[]) {
     const author = /raft\.node: (\w{1,16}) /.exec(line.message)?.[1];
     if (author !== undefined) authors.set(author, at);
     for (const event of toEvents(line)) {
-      const last = events.at(-1);
-      // A member without quorum repeats its pre-vote every few seconds.
-      if (event.kind === 'pre-vote' && last?.kind === 'pre-vote') events.pop();
+      // A member without quorum repeats its pre-vote every few seconds, between its probes.
+      const last = events.findLastIndex(({ kind }) => kind !== 'probe-failed');
+      if (event.kind === 'pre-vote' && events[last]?.kind === 'pre-vote') events.splice(last, 1);
       events.push({ ...event, at });
     }
   };
@@ -105,6 +107,8 @@ function toOtherEvent(line: LogLine): readonly UndatedEvent[] {
   if (state === 'active') return [{ kind: 'peer-back', memberId: getPeerId(line) }];
   if (state !== undefined)
     return [{ kind: /timeout|timed out/.test(text) ? 'peer-timeout' : 'peer-closed', memberId: getPeerId(line) }];
+  if (/(?:prober detected unhealthy|health check for peer).*(?:dial tcp|i\/o timeout)/.test(text))
+    return [{ kind: 'probe-failed', memberId: getPeerId(line) }];
   const alarm = /alarm (?:NOSPACE )?(raised|disarmed)/.exec(text)?.[1];
   if (alarm !== undefined && `${text} ${line.fields.alarm}`.includes('NOSPACE'))
     return [{ kind: alarm === 'raised' ? 'nospace-raised' : 'nospace-disarmed' }];

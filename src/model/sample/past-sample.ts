@@ -58,6 +58,8 @@ export const logEventKinds = [
   'peer-closed',
   'peer-timeout',
   'peer-back',
+  // A periodic probe could not connect to `memberId`.
+  'probe-failed',
   // A start is followed by `restart` if the member already had data.
   'start',
   'restart',

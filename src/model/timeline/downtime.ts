@@ -222,7 +222,8 @@ export function describeEndedDowntime(
   const names = new Map(episodes.map(({ memberId, name }) => [memberId, name]));
   const maxSeconds = Math.max(0, ...episodes.map((episode) => getEpisodeSeconds(episode, tick.view.at)));
   const count = names.size === 1 ? episodes.length : 1;
-  return describeEnded({ ...createDowntime(false), names, episodes, count, maxSeconds, pauseSeconds }, tick);
+  const isPartial = episodes.some(({ lastSeenAt }) => lastSeenAt === undefined);
+  return describeEnded({ ...createDowntime(isPartial), names, episodes, count, maxSeconds, pauseSeconds }, tick);
 }
 
 function describeEnded(downtime: Downtime, tick: TimelineTick): EntryLabel | undefined {

@@ -55,6 +55,23 @@ describe('the log', () => {
     expect(kinds).toEqual(expect.arrayContaining(['start', 'leader', 'leader-lost', 'peer-closed', 'slow-fsync']));
   });
 
+  test('has the probes that could not connect, and one of the repeated pre-votes between them', async () => {
+    const toProbe = (age: number, error: string) =>
+      toLine(age, 'prober detected unhealthy status', { 'remote-peer-id': 'def', error });
+    const toPreVote = (age: number) => toLine(age, 'abc became pre-candidate at term 2');
+    const lines = [
+      toElection(50),
+      toPreVote(40),
+      toProbe(38, 'dial tcp 10.0.0.12:2380: i/o timeout'),
+      toPreVote(35),
+      toProbe(33, 'remote error: tls: bad certificate'),
+    ];
+    expect((await read(lines.join(''))).events.slice(1)).toEqual([
+      { kind: 'probe-failed', memberId: 'def', at: now - 38_000 },
+      { kind: 'pre-vote', at: now - 35_000 },
+    ]);
+  });
+
   test('is parsed without an error, whatever its lines say', async () => {
     const word = fc.constantFrom(
       'raft.node:',

@@ -8,14 +8,19 @@ import type { PastStart } from './restarts.ts';
 import { measureOverlapMs, type WallSpan } from './wal-clock.ts';
 
 /** `from` equals `to` for a restart whose downtime is unknown. */
-export type PastAbsence = WallSpan & {
-  readonly kind: AbsenceKind;
+export type PastAbsence = Absence & {
   readonly starts: readonly number[];
   readonly source: PastSource;
 };
 
-type Absence = WallSpan & { readonly kind: AbsenceKind };
+type Absence = WallSpan & {
+  readonly kind: AbsenceKind;
+  /** It began at an unknown earlier time. */
+  readonly isPartial?: boolean | undefined;
+};
 
+/** etcd logs a failing probe this often. */
+const probeIntervalMs = 5000;
 /** etcd gives up on a peer's stream after this long without a message. */
 const peerTimeoutMs = 5000;
 /** A connection that is lost again within this time never worked. */
@@ -32,17 +37,19 @@ export function listLostConnections(logged: readonly LogEvent[], ids: readonly s
     ids.length > 2 &&
     [...all.values()].flat().every((other) => other === loss || measureOverlapMs(other, loss) < 0);
   const isAbsence = (loss: Loss) =>
+    loss.isPartial ||
     (loss.longestMs ?? Infinity) >= minAbsenceMs ||
     loss.to - loss.noticedAt > timings.startSeconds * 1000 ||
     isSingle(loss);
   return new Map([...all].map(([id, losses]): [string, readonly Absence[]] => [id, losses.filter(isAbsence)]));
 }
 
-type Loss = { kind: AbsenceKind; from: number; noticedAt: number; to: number; retriedAt?: number; longestMs?: number };
+type Loss = Omit<Absence, 'to'> & { to: number; noticedAt: number; retriedAt?: number; longestMs?: number };
 
 function listLosses(logged: readonly LogEvent[], peerId: string): readonly Loss[] {
   const losses: Loss[] = [];
-  for (const { kind, at, memberId } of omitShutdowns(logged)) {
+  for (const event of omitShutdowns(logged)) {
+    const { kind, at, memberId } = event;
     const last = losses.at(-1);
     const isOpen = last?.to === Infinity;
     // The local member stopped, so its log does not show when this peer reconnected.
@@ -51,10 +58,22 @@ function listLosses(logged: readonly LogEvent[], peerId: string): readonly Loss[
     if (kind === 'peer-back' && isOpen) endLoss(last, at);
     if (kind !== 'peer-closed' && kind !== 'peer-timeout') continue;
     if (last !== undefined && at - last.to < reconnectMs) Object.assign(last, { retriedAt: at, to: Infinity });
-    else if (kind === 'peer-closed') losses.push({ kind: 'port-closed', from: at, noticedAt: at, to: Infinity });
-    else losses.push({ kind: 'silent', from: at - peerTimeoutMs, noticedAt: at, to: Infinity });
+    else losses.push({ ...findOnset(logged, event, last?.to ?? 0), noticedAt: at, to: Infinity });
   }
   return losses;
+}
+
+/** A host that loses power closes no connection, so until it is back, only the failed probes can show its absence. */
+function findOnset(logged: readonly LogEvent[], loss: LogEvent, connectedAt: number): Omit<Absence, 'to'> {
+  const probes = logged.filter(({ kind, memberId }) => kind === 'probe-failed' && memberId === loss.memberId);
+  let from = loss.at;
+  // The first line after a reconnection still reports an older probe.
+  for (const { at } of probes.reverse())
+    if (at < from && from - at <= 2 * probeIntervalMs && at - connectedAt > probeIntervalMs) from = at;
+  if (from < loss.at - peerTimeoutMs) return { kind: 'silent', from, isPartial: true };
+  return loss.kind === 'peer-closed'
+    ? { kind: 'port-closed', from: loss.at }
+    : { kind: 'silent', from: loss.at - peerTimeoutMs };
 }
 
 function endLoss(loss: Loss, at: number): void {
@@ -124,7 +143,7 @@ export function addRestarts(
     // A host that stays up closes the connections of a process that exits.
     if (own.length > 0 && kind === 'silent') kind = 'host-unreachable';
     if (own.length === 0 && kind === 'port-closed' && isOlder(absence)) kind = 'silent';
-    return { from: absence.from, to: absence.to, kind, starts: own, source: 'log' };
+    return { from: absence.from, to: absence.to, isPartial: absence.isPartial, kind, starts: own, source: 'log' };
   });
   const unseen = starts
     .filter((start) => start.isRestart && findAbsence(start) === undefined)

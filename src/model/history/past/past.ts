@@ -129,7 +129,7 @@ type EpisodeContext = {
 };
 
 function toEpisode(absence: PastAbsence, previous: PastAbsence | undefined, context: EpisodeContext): Episode {
-  const { kind, from, to, starts, source } = absence;
+  const { kind, from, to, isPartial, starts, source } = absence;
   const { member, elections, toTime } = context;
   const start = toTime(from);
   const end = from === to ? start : toTime(to);
@@ -139,7 +139,7 @@ function toEpisode(absence: PastAbsence, previous: PastAbsence | undefined, cont
     kind,
     start,
     end,
-    lastSeenAt: from,
+    lastSeenAt: isPartial ? undefined : from,
     wasLeader: elections.some(({ at, fromId }) => fromId === member.id && at > from - marginMs && at < to + marginMs),
     wasCordoned: wasCordonedAt(from, context),
     outcome: decideOutcome(starts.length, kind === 'port-closed'),
