@@ -153,6 +153,8 @@ function buildImpactSection(period: Period): PeriodSection {
   const { leader, writes, leaderChanges } = period;
   const wasAnyDown = period.members.some(({ downtime, restarts }) => restarts > 0 || downtime?.count !== 0);
   const sentences = [
+    period.timeline.some(({ kind, severity }) => kind === 'earlier' && severity !== 'info') &&
+      'These figures leave out the events before the first sample.',
     `Longest time without writes: ${describeLongestOutage(period, writes)}.`,
     `Longest time without a leader: ${describeLongestOutage(period, leader)}.`,
     leaderChanges > 0 && `A leader was elected ${formatTimes(leaderChanges)}.`,

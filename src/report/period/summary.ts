@@ -13,14 +13,24 @@ import { formatPeriodTime, formatSpanLength, formatSpanTotal } from './format-ti
 export function summarizePeriod(period: Period): string {
   const outages = period.timeline.filter(({ kind, badge }) => kind === 'state' && badge?.label === 'NO WRITES');
   const outage = findMainProblem(period, outages);
-  const sentences = outage
-    ? describeOutages(period, outage)
-    : [`${describeService(period)}${describeMaintenance(period)}.`, describeMainProblem(period)];
   const [earlier] = sortBySeverity(
     period.timeline.filter(({ kind, severity }) => kind === 'earlier' && severity !== 'info').reverse(),
   );
-  const before = earlier && `Before the first sample, at ${formatPeriodTime(period, earlier.at)}: ${earlier.short}.`;
-  return [...sentences, before].filter(Boolean).join(' ');
+  const before = earlier && describeEarlierRow(period, earlier);
+  const sentences = outage
+    ? [...describeOutages(period, outage), before]
+    : [
+        before,
+        `${describeService(period, earlier !== undefined)}${describeMaintenance(period)}.`,
+        describeMainProblem(period),
+      ];
+  return sentences.filter(Boolean).join(' ');
+}
+
+function describeEarlierRow(period: Period, row: PeriodRow): string {
+  const when =
+    row.severity === 'critical' ? `for ${formatRowSpan(period, row)}` : `at ${formatPeriodTime(period, row.at)}`;
+  return `Before the first sample, ${row.short} ${when}.`;
 }
 
 /** Returns the screen's worst color. Lost data is red, and unknown data loss or write availability is never green. */
@@ -66,14 +76,17 @@ function describeAbsentMembers({ timeline, to }: Period, { at, endedAt = to }: P
   return clauses.length === 0 ? '' : ` while ${joinNames(clauses)}`;
 }
 
-function describeService({ writes, gaps, leaderChanges, clientImpact, data, timeline, lastView }: Period): string {
+/** After an earlier incident, a claim about writes must say that it covers only the samples. */
+function describeService(period: Period, followsIncident: boolean): string {
+  const { writes, gaps, leaderChanges, clientImpact, data, timeline, lastView } = period;
   if (data.kind === 'rolled-back') return `Stored data was lost when ${describeRollback(data.rollback)}`;
   if (!writes.wasKnown) return 'It is unknown whether writes worked';
   const isUnobserved = timeline.some(({ badge }) => badge?.label === 'NO ANSWER');
   if (clientImpact.count > 0 && !isUnobserved) return `Clients were affected for ${formatSpanTotal(clientImpact)}`;
   if (writes.unknown.seconds > 0) return `For ${formatSpanTotal(writes.unknown)}, it is unknown whether writes worked`;
-  if (writes.unknown.count + gaps.count > 0 || hasOnlyMetrics(lastView)) return 'No write outage was seen';
-  return leaderChanges > 0 ? 'Writes paused only for leader elections' : 'Writes never stopped';
+  const scope = followsIncident ? ' during the recording' : '';
+  if (writes.unknown.count + gaps.count > 0 || hasOnlyMetrics(lastView)) return `No write outage was seen${scope}`;
+  return `${leaderChanges > 0 ? 'Writes paused only for leader elections' : 'Writes never stopped'}${scope}`;
 }
 
 function describeMaintenance({ nodeSteps, members, from, clientImpact, timeline }: Period): string {

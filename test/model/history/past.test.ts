@@ -147,7 +147,9 @@ describe('an outage that is over', () => {
     const period = createPeriod();
     for (const number of views.keys()) period.add(monitor, number);
     const result = period.result();
-    expect(result && summarizePeriod(result)).toMatch(/Before the first sample, at 13:57:20: quorum was lost\.$/);
+    expect(result && summarizePeriod(result)).toMatch(
+      /^Before the first sample, quorum was lost for 38s from 13:57:20\. .* during the recording\./,
+    );
   });
 
   test('leaves line 1 and the findings after 15 minutes', () => {
@@ -275,6 +277,20 @@ describe('nothing is invented', () => {
   test('about the elections that the log of a member that is down cannot have', () => {
     expect(open(logged(), () => ({ a: { page: false }, c: 'down' })).view.leader.coveredSeconds).toBe(4);
   });
+});
+
+describe('a peer whose connection is reset when it restarts', () => {
+  const openWithProbes = (...ages: number[]) => {
+    const probes = ages.map((age) => [age, 'probe-failed', a] as const);
+    return open(logged(...probes, [122, 'peer-closed', a], [120, 'peer-back', a]), () => ({ a: startedAgo(121)(0) }))
+      .entries;
+  };
+
+  test('was down since its probes began to fail', () =>
+    expect(openWithProbes(160, 155, 150, 145, 140, 135, 130, 125)).toEqual([expect.stringMatching(/at least 40s/)]));
+
+  test('is not dated by the probes of an earlier fault', () =>
+    expect(openWithProbes(160, 155)).toEqual([expect.stringMatching(/down 2s/)]));
 });
 
 test('a stalled fsync is dated by the log', () => {

@@ -189,7 +189,8 @@ const blankRow: PeriodRow = { kind: 'state', at: 0, severity: 'critical', text: 
 function toRows({ id, events, preexisting, ...entry }: TimelineEntry, moment: Moment): [string, PeriodRow][] {
   const kind = entry.kind === 'note' && events[0]?.alertKey !== undefined ? 'alert' : entry.kind;
   const memberId = events.find(({ step }) => step !== undefined)?.subject;
-  if (entry.source !== undefined) return [[id, { ...entry, shorter: entry.shorter, kind: 'earlier' }]];
+  if (entry.source !== undefined)
+    return [[id, { ...entry, shorter: entry.shorter, kind: 'earlier', isPartial: preexisting }]];
   if (!entry.isDowntime) return [[id, { ...entry, shorter: entry.shorter, kind, memberId, isPartial: preexisting }]];
   return events
     .filter(({ category }) => category === 'leader')
