@@ -1,10 +1,13 @@
 import { formatDuration, joinNames } from '../../../util/format.ts';
+import { onHost } from '../../core/step.ts';
 import { timings } from '../../core/timings.ts';
+import { hasStoppedApplying } from '../../history/apply-lag.ts';
 import { findFrequentDisconnects } from '../../history/episodes/failed-starts.ts';
 import { findRecentExits } from '../../history/episodes/member-exits.ts';
 import { hasOnlyTunnel } from '../../sample/access.ts';
 import type { Confidence } from '../../view/cause.ts';
 import { isStarting } from '../../view/members/member-state.ts';
+import { isVoter } from '../../view/quorum.ts';
 import type { MemberView } from '../../view/view.ts';
 import {
   type CauseContext,
@@ -141,12 +144,40 @@ export const memberHung: CauseDefinition = {
   isNote: true,
   reportsDowntime: true,
   inputs:
-    'Status timeouts of each member, etcd_network_active_peers of its peers, its lease, and its process if it is local',
+    'Status timeouts of each member, etcd_network_active_peers of its peers, its lease, its applied index, and its process if it is local',
   find: (context) =>
-    listDiagnosableMembers(context)
-      .filter(isUnresponsive)
-      .map((member) => explainHungMember(context, member)),
+    listDiagnosableMembers(context).flatMap((member) => {
+      if (isUnresponsive(member)) return explainHungMember(context, member);
+      const isBlocked = member.state.kind === 'hung' && hasStoppedApplying(context.moment, member.id);
+      return isBlocked ? explainBlockedMember(context, member) : [];
+    }),
 };
+
+/** Only the member's metrics respond. They show the symptom, so any cause with evidence for a reason ranks higher. */
+function explainBlockedMember(context: CauseContext, member: MemberView): PossibleCause {
+  const brief = `${member.label} has stopped applying entries`;
+  return {
+    about: member,
+    confidence: 'low',
+    headline: `${brief}, so its clients wait.`,
+    brief,
+    affectsClients: isVoter(member),
+    holdsVoters: true,
+    dont: `restart ${member.label} until you know the cause`,
+    chart: 'applyLagSeconds',
+    support: getFindings(context, ['member-down'], member.id),
+    consequences: downtimeChecks,
+    evidence: [
+      'it serves its metrics, but its API times out',
+      'its database could be waiting for the disk, or being defragmented',
+      describeLastResponse(member),
+    ],
+    steps: [
+      onHost(member, 'etcdoc diagnose disk', 'shows whether the disk is busy or hung'),
+      context.commands.logs(member),
+    ],
+  };
+}
 
 function explainHungMember(context: CauseContext, member: MemberView): PossibleCause {
   const isJoining = isStarting(member, 'joining');
@@ -184,7 +215,6 @@ function explainHungMember(context: CauseContext, member: MemberView): PossibleC
   });
 }
 
-/** If the metrics of a hung member respond, its disk or its load is the cause. */
 const isUnresponsive = ({ state, access }: MemberView): boolean =>
   state.kind === 'starting' ? state.phase !== 'waiting-for-peers' : state.kind === 'hung' && access === 'down';
 

@@ -83,6 +83,7 @@ function describeUnavailable(member: MemberView, { clusterId }: Facts): Omit<Che
   if (kind === 'hung')
     return {
       text: `hung: ${explainHang(sample)}`,
+      shorter: sample.metrics && ['hung, although it still serves metrics', 'hung'],
       remedy: 'Check the process state, its disk and the network. Do not stop another voter.',
       source,
     };
