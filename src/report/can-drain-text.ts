@@ -55,7 +55,9 @@ function formatGroup(group: string, texts: readonly string[]): string {
 
 /** Progress output while waiting for a member to become safe to stop. */
 export function formatDrainProgress(drain: DrainAssessment): PrintableText {
-  const { label, answer, brief, secondsLeft, isTransient, first, ignorable } = drain;
+  const { label, answer, reasons, secondsLeft, isTransient, first, ignorable } = drain;
+  // The user can act on a lasting refusal while the command waits, so it is given in full.
+  const brief = (answer === 'no' && !isTransient ? reasons[0] : undefined) ?? drain.brief;
   const remaining = secondsLeft === undefined ? '' : `; ${formatDuration(secondsLeft)} left`;
   const steps = formatPrerequisites(first.filter((step) => !isTransient || typeof step === 'object'));
   return cleanLines(

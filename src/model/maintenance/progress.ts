@@ -39,7 +39,7 @@ export function findRecentMaintenance(view: ClusterView): RollingMaintenance | u
   const { nodeSteps = [] } = view;
   // Ignore a cordon that was reverted before anything happened.
   const observed = nodeSteps.filter(({ phase }) => phase.kind !== 'reverted');
-  const inferred = listUnseenSteps(voters, observed);
+  const inferred = listUnseenSteps(view, voters, observed);
   const all = [...inferred, ...observed].sort((a, b) => a.seenAt - b.seenAt);
   const { steps, since, lastAt, previous } = findLastWindow(all, voters, view.at);
   const finished = voters.filter(({ id }) => isFinished(steps.get(id)));
@@ -135,13 +135,34 @@ function describeEarlierStep(step: NodeSteps, { since, previous, isNewWindow }: 
 }
 
 /** If etcdoc saw a maintenance begin, only recent reboots belong to it. Counting an unrelated one would skip a node. */
-function listUnseenSteps(voters: readonly MemberView[], observed: readonly NodeSteps[]): readonly NodeSteps[] {
-  const unseen = inferUnseenSteps(voters, observed);
+function listUnseenSteps(
+  view: ClusterView,
+  voters: readonly MemberView[],
+  observed: readonly NodeSteps[],
+): readonly NodeSteps[] {
+  const inferred = inferUnseenSteps(voters, observed);
+  // A maintenance takes one node at a time, and one that uses cordons uses them on every node.
+  const unseen = inferred.filter(
+    (step) => !wasSimultaneous(step, inferred) && !(observed.length > 0 && lackedCordon(view, step)),
+  );
   const [first] = observed;
   if (first === undefined || wasSeenLate(first)) return unseen;
   const beganAt = first.cordonedAt ?? first.seenAt;
   const isContinued = unseen.some(({ seenAt }) => seenAt < beganAt && beganAt - seenAt < idleMs);
   return isContinued ? unseen : unseen.filter(({ seenAt }) => seenAt >= beganAt);
+}
+
+const wasSimultaneous = ({ memberId, seenAt }: NodeSteps, all: readonly NodeSteps[]): boolean =>
+  all.some((other) => other.memberId !== memberId && Math.abs(other.seenAt - seenAt) < simultaneousBootMs);
+
+/** The reboot of the next node cannot be over sooner than this after the previous one. */
+const simultaneousBootMs = 20_000;
+
+/** A kubelet writes its Node after a boot, so a WAL that reaches back to the boot shows any cordon. */
+function lackedCordon({ past, members }: ClusterView, { memberId, seenAt }: NodeSteps): boolean {
+  const name = members.find(({ id }) => id === memberId)?.sample.node?.name;
+  const isCovered = (past?.writesFrom ?? Infinity) < seenAt - bootReportMs;
+  return name !== undefined && isCovered && past?.cordonedNodes?.includes(name) === false;
 }
 
 /** A member that started shortly before the first known step could have been rebooted before etcdoc started. */

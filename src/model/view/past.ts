@@ -9,13 +9,22 @@ export type PastView = {
   readonly sources: string;
   /** The write rate is known from this wall time on. */
   readonly writesFrom: number | undefined;
+  /** The nodes that were cordoned at any time since `writesFrom`. Undefined if the WAL could lack one. */
+  readonly cordonedNodes: readonly string[] | undefined;
 };
 
 type Members = Parameters<typeof findLabelById>[0];
 
 export function derivePastView(moment: Moment, members: Members): PastView | undefined {
   const past = getPast(moment);
-  return past && { sources: describePastSources(past, members).text, writesFrom: past.facts.wal?.ticks[0]?.[0] };
+  if (past === undefined) return undefined;
+  const { ticks, events } = past.facts.wal ?? {};
+  const isComplete = events?.every(({ kind }) => kind !== 'hole');
+  return {
+    sources: describePastSources(past, members).text,
+    writesFrom: ticks?.[0]?.[0],
+    cordonedNodes: isComplete ? events?.flatMap(({ node }) => node ?? []) : undefined,
+  };
 }
 
 /** "read the last 15m of the log and 2m of the WAL of cp-1". It also says which file is missing, and why. */
