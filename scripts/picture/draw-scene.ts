@@ -1,9 +1,10 @@
 import { hostname, tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { type Frame, renderAnimatedSvg } from './animated-svg.ts';
 import { findNoise } from './noise.ts';
 import { getRecordingFile, readMomentTimes } from './record-scenes.ts';
 import { captureMonitor, replayRecording } from './recorded-screen.ts';
-import type { Moment, Picture, Scene } from './scenes.ts';
+import type { Moment, Opening, Picture, Scene } from './scenes.ts';
 import { renderScreenSvg } from './screen-svg.ts';
 import { extractHeadline } from './top.ts';
 
@@ -44,6 +45,18 @@ export async function drawPicture(scene: Scene, picture: Picture, directory: str
   const appearance = { title, theme: 'dark' } as const;
   if (animation === undefined) return { svg: renderScreenSvg(poster.screen, appearance), flaws: [...flaws] };
   return { svg: renderAnimatedSvg(frames, appearance, posterIndex), flaws: [...flaws] };
+}
+
+/** Draws the screen of a `top` that has been open for a few seconds. */
+export async function drawOpening({ recording, seconds, size, title }: Opening): Promise<DrawnPicture> {
+  let firstAt: number | undefined;
+  for await (const { monitor, view } of replayRecording(join(import.meta.dirname, '../..', recording))) {
+    firstAt ??= view.at;
+    if (view.at - firstAt < seconds * 1000) continue;
+    const { screen, text } = await captureMonitor(monitor, size, 'dark');
+    return { svg: renderScreenSvg(screen, { title, theme: 'dark' }), flaws: findHostNames(text) };
+  }
+  throw new Error(`${recording} is shorter than ${seconds} seconds`);
 }
 
 function findHostNames(text: string): string[] {

@@ -4,9 +4,9 @@ import { parseArgs } from 'node:util';
 import { selectByName } from '../../lab/faults/catalogue.ts';
 import { buildIfStale } from '../build/fresh-build.ts';
 import { parseOrExit, printStatus } from '../shared/steps.ts';
-import { drawPicture } from './draw-scene.ts';
+import { type DrawnPicture, drawOpening, drawPicture } from './draw-scene.ts';
 import { recordScenes } from './record-scenes.ts';
-import { scenes } from './scenes.ts';
+import { afterOutage, scenes } from './scenes.ts';
 
 // Records real clusters under a load like that of Kubernetes, and draws the README's pictures from the recordings.
 // All scenes together take about ten minutes. They need strace, a C compiler and an idle machine.
@@ -31,14 +31,15 @@ if (!values.redraw) await buildIfStale();
 const recorded = values.redraw ? selected : await recordScenes(selected, values.recordings);
 let hasFailed = recorded.length < selected.length;
 mkdirSync(values.out, { recursive: true });
-for (const scene of recorded) {
-  for (const picture of scene.pictures) {
-    const { svg, flaws } = await drawPicture(scene, picture, values.recordings);
-    const file = join(values.out, picture.file);
-    writeFileSync(file, svg);
-    printStatus(`wrote ${file}, ${Math.round(svg.length / 1000)} kB`);
-    for (const flaw of flaws) printStatus(`  record ${scene.name} again, because it shows ${flaw}`);
-    hasFailed ||= flaws.length > 0;
-  }
-}
+for (const scene of recorded)
+  for (const picture of scene.pictures) save(picture.file, await drawPicture(scene, picture, values.recordings));
+save(afterOutage.file, await drawOpening(afterOutage));
 process.exit(hasFailed ? 1 : 0);
+
+function save(name: string, { svg, flaws }: DrawnPicture): void {
+  const file = join(values.out, name);
+  writeFileSync(file, svg);
+  printStatus(`wrote ${file}, ${Math.round(svg.length / 1000)} kB`);
+  for (const flaw of flaws) printStatus(`  record it again, because it shows ${flaw}`);
+  hasFailed ||= flaws.length > 0;
+}

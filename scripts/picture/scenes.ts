@@ -46,6 +46,17 @@ export type Picture = {
   readonly animation?: readonly [from: Moment, to: Moment];
 };
 
+/** A picture from a stored recording, for a fault that needs real hosts. */
+export type Opening = Omit<Picture, 'moment'> & { readonly recording: string; readonly seconds: number };
+
+export const afterOutage: Opening = {
+  file: 'top-after-outage.svg',
+  title: 'etcdoc top, opened two minutes after two nodes lost power',
+  size: { columns: 120, rows: 36 },
+  recording: 'test/fixtures/rehearsal/after-power-loss.ndjson.gz',
+  seconds: 10,
+};
+
 const slowDiskTitle = 'etcdoc top: one member has a slow disk';
 
 export const scenes: readonly Scene[] = [

@@ -22,14 +22,12 @@ import { formatExact, renderLevels } from './thresholds.ts';
 export const checkBlocks: PageBlocks = {
   checks: () =>
     renderTable(
-      ['Check', 'Alert', 'Title', 'Runbook', 'Delay', 'Based on'],
+      ['Check', 'Alert', 'Runbook', 'Delay'],
       checks.map((check) => [
         code(check.id),
         check.neverAlerts ? 'none' : code(toAlertName(check.id)),
-        toMarkdown(check.title),
         `[${check.runbook}](../runbooks.md#${check.runbook})`,
         renderDelay(check),
-        toMarkdown(check.inputs),
       ]),
     ),
   thresholds: () => {
@@ -51,7 +49,7 @@ export const checkBlocks: PageBlocks = {
         return [name, toMarkdown(title), toMarkdown(inputs)];
       }),
     ),
-  ...Object.fromEntries(ruleSets.map(({ id, rules }) => [id, () => renderRules(rules)])),
+  ...Object.fromEntries(ruleSets.map(({ id, rules }) => [id, () => renderRules(rules, id === 'legacy')])),
 };
 
 const renderDelay = ({ forSeconds, outlastsWindow }: Check): string =>
@@ -62,7 +60,8 @@ function renderThresholds({ id, levels, thresholdNote }: Check): readonly string
   return [code(id), ...renderLevels(levels, unit), toMarkdown(thresholdNote ?? thresholdSyntax[unit].noun)];
 }
 
-const renderRules = (rules: readonly Rule[]): string =>
+/** The other rule sets have their expressions in manifests/monitoring. */
+const renderRules = (rules: readonly Rule[], hasExpressions: boolean): string =>
   joinParts([
     renderTable(
       ['Rule', 'Severity', 'For', 'Reported as'],
@@ -73,8 +72,10 @@ const renderRules = (rules: readonly Rule[]): string =>
         code(check),
       ]),
     ),
-    renderCodeBlock(
-      'promql',
-      rules.map(({ alert, severity, expr }) => `# ${alert}, ${severity}\n${toPromql(expr, () => [])}`).join('\n'),
-    ),
+    hasExpressions
+      ? renderCodeBlock(
+          'promql',
+          rules.map(({ alert, severity, expr }) => `# ${alert}, ${severity}\n${toPromql(expr, () => [])}`).join('\n'),
+        )
+      : '',
   ]);

@@ -1,6 +1,6 @@
 import type { Command, Option } from 'commander';
 import { createProgram } from '../../src/cli/command-line.ts';
-import { describeOption, type HelpSections, readHelp } from '../../src/cli/options/help.ts';
+import { describeOption } from '../../src/cli/options/help.ts';
 import { diagnosticEntries } from '../../src/diagnostics/diagnostics.ts';
 import { type DiagnosticEntry, type DiagnosticPage, formatDiagnosticUsage } from '../../src/model/core/diagnostic.ts';
 import {
@@ -13,7 +13,6 @@ import {
   renderSentence,
   renderTable,
   toMarkdown,
-  wrapParagraph,
 } from './markdown.ts';
 
 export const commandBlocks: PageBlocks = {
@@ -31,7 +30,6 @@ export const commandBlocks: PageBlocks = {
 };
 
 function renderCommand(command: Command): string {
-  const { examples, notes = [] } = readHelp(command);
   const own = command.options.filter((option) => !isConnectionOption(option));
   return joinParts([
     `## etcdoc ${command.name()}`,
@@ -43,8 +41,6 @@ function renderCommand(command: Command): string {
     ),
     renderOptions(own.filter((option) => !option.hidden)),
     command.options.some(isConnectionOption) ? 'It also takes the [connection options](config.md#connection).' : '',
-    renderExamples(examples),
-    ...notes.map((note) => wrapParagraph(toMarkdown(note))),
     renderHiddenOptions(own.filter((option) => option.hidden)),
   ]);
 }
@@ -67,20 +63,9 @@ function renderHiddenOptions(options: readonly Option[]): string {
   return `Compatibility options:\n\n${items.join('\n')}`;
 }
 
-const renderExamples = (examples: HelpSections['examples'] = []): string =>
-  renderCodeBlock('sh', examples.map(([purpose, ...lines]) => [`# ${purpose}`, ...lines].join('\n')).join('\n\n'));
-
-const renderDiagnostic = ({
-  summary,
-  help,
-  flags = [],
-  examples,
-  ...usage
-}: DiagnosticEntry & DiagnosticPage): string =>
+const renderDiagnostic = ({ summary, flags = [], ...usage }: DiagnosticEntry & DiagnosticPage): string =>
   joinParts([
     `### diagnose ${formatDiagnosticUsage(usage)}`,
     renderSentence(summary),
-    renderSentence(help),
     flags.length === 0 ? '' : `[Options](#etcdoc-diagnose): ${codeList(flags)}.`,
-    renderExamples(examples),
   ]);

@@ -46,7 +46,7 @@ export const configBlocks: PageBlocks = {
       `etcdoc ignores these variables of etcdctl 2, with a warning: ${ignored}. Set these instead: ${current}.`,
     );
   },
-  daemon: () => renderSettings(daemonKeys),
+  daemon: () => renderSettings(daemonKeys, false),
   outputs: () => renderTable(['Config key', 'Default', 'Description'], outputIds.flatMap(listOutputRows)),
   units: () =>
     renderTable(

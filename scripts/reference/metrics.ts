@@ -27,11 +27,10 @@ const isLegacy = ({ name }: ExportedFamily): boolean => name.startsWith('etcd_re
 
 const renderFamilies = (families: readonly ExportedFamily[]): string =>
   renderTable(
-    ['Family', 'Type', 'Labels', 'Description'],
-    families.map(({ name, type, series, help }) => [
+    ['Family', 'Type', 'Labels'],
+    families.map(({ name, type, series }) => [
       code(name),
       type,
       codeList([...new Set(series.flatMap(({ labels }) => Object.keys(labels)))]),
-      toMarkdown(help),
     ]),
   );

@@ -2,15 +2,14 @@ import { getFlagName, listVariableNames } from '../../src/cli/options/read-setti
 import { allSettings, type SettingDefinition, type SettingKey } from '../../src/cli/options/settings.ts';
 import { code, codeList, optionalCode, renderTable, toMarkdown } from './markdown.ts';
 
-/** Renders one row for each setting. */
-export function renderSettings(keys: readonly SettingKey[]): string {
+/** Renders one row for each setting. Without descriptions, the page leaves them to the help of the flags. */
+export function renderSettings(keys: readonly SettingKey[], hasDescriptions = true): string {
   return renderTable(
-    ['Config key', 'Flag', 'Variables', 'Default', 'Description'],
+    ['Config key', 'Flag', 'Variables', 'Default', ...(hasDescriptions ? ['Description'] : [])],
     keys.map((key) => {
       const setting: SettingDefinition = allSettings[key];
-      const variables = codeList(listVariableNames(key));
-      const defaultValue = optionalCode(setting.default);
-      return [code(setting.config), optionalCode(setting.flag), variables, defaultValue, describeSetting(key)];
+      const names = [code(setting.config), optionalCode(setting.flag), codeList(listVariableNames(key))];
+      return [...names, optionalCode(setting.default), ...(hasDescriptions ? [describeSetting(key)] : [])];
     }),
   );
 }

@@ -158,8 +158,9 @@ export function createDrainCheck(name: string | true, flags: DrainFlags, plan: C
       label: 'the members until there is enough data',
     } satisfies SamplingExtension & { label: string },
 
-    /** Whether the name matches no member or node, so that measuring any longer is pointless. */
+    /** Whether the name matches nothing, so that measuring is pointless. The local member can show up a sample later. */
     isUnknownMember: (view: ClusterView): boolean =>
+      name !== true &&
       view.clusterId !== undefined &&
       !view.members.some(({ sample }) => sample.nodePending) &&
       assess(view).length === 0,

@@ -8,7 +8,7 @@ export const processMetrics = {
     unit: 'cores',
     query: rate('process_cpu_seconds_total'),
     column: { header: 'cpu', width: 5, weight: 62 },
-    help: 'CPU seconds used per second.',
+    help: 'CPU use of the etcd process in cores. The screen shows one core as 100%.',
   },
   residentBytes: {
     title: 'resident memory',
