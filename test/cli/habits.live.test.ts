@@ -96,7 +96,7 @@ describe('on a running member', () => {
   test('--can-drain without a name asks about the member on this host', async () => {
     const { code, stdout } = await run('check', '--can-drain', '--window', '0.5');
     expect(code).toBe(1);
-    expect(stdout).toMatch(new RegExp(`^${cluster.members[0]?.name}: NO`));
+    expect(stdout).toMatch(new RegExp(`^${cluster.members[0]?.name} \\(leader\\): NO`));
   });
 
   test('--can-drain without a name does not guess on another host', async () => {
