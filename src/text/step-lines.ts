@@ -50,7 +50,7 @@ export function layOutCommand(command: string, comment = '', maxIndent: number, 
 }
 
 /** Breaks a command between its arguments. A longer argument gets a line of its own. */
-export const wrapCommand = (command: string, columns: number): string[] =>
+const wrapCommand = (command: string, columns: number): string[] =>
   fillLines(tokenizeCommand(command), columns).map(({ text, ending }) => text + ending);
 
 /** Splits a command into arguments, whose quoted parts can contain spaces. */

@@ -158,7 +158,7 @@ export function createDrainCheck(name: string | true, flags: DrainFlags, plan: C
       label: 'the members until there is enough data',
     } satisfies SamplingExtension & { label: string },
 
-    /** Whether the name matches nothing, so that measuring is pointless. The local member can show up a sample later. */
+    /** Whether the name matches nothing, so that measuring is pointless. The local member can appear later. */
     isUnknownMember: (view: ClusterView): boolean =>
       name !== true &&
       view.clusterId !== undefined &&
