@@ -1,0 +1,21 @@
+apiVersion: apps/v1
+kind: DaemonSet
+metadata:
+  name: etcdoc
+  namespace: kube-system
+spec:
+  template:
+    spec:
+      volumes:
+        - name: etcd-ca
+          hostPath:
+            path: /var/lib/rancher/k3s/server/tls/etcd/server-ca.crt
+            type: File
+        - name: etcd-client-cert
+          hostPath:
+            path: /var/lib/rancher/k3s/server/tls/etcd/client.crt
+            type: File
+        - name: etcd-client-key
+          hostPath:
+            path: /var/lib/rancher/k3s/server/tls/etcd/client.key
+            type: File
