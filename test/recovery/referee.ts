@@ -4,6 +4,7 @@ import type { Machines } from '../../lab/hosts/machines.ts';
 import { createSeededRandom, type Scenario } from '../../lab/seeded-scenario.ts';
 import { eventually } from '../../lab/wait.ts';
 import { type Block, type JsonGuide, listStatements, rescueQuorum } from './guide-json.ts';
+import { fitsOneScreen } from './model/screen-rows.ts';
 import {
   buildApiCommand,
   emptyCluster,
@@ -18,8 +19,6 @@ export type Referee = ReturnType<typeof createReferee>;
 
 /** The statements that the operator read, and the state of the hosts at that time. */
 type Reading = { readonly statements: readonly string[]; readonly hosts: readonly HostState[] };
-
-const screen = { rows: 23, columns: 80 };
 
 /** Runs the operator's commands and checks them against the state of etcd and its files. Violations go to `faults`. */
 export function createReferee(
@@ -76,9 +75,7 @@ export function createReferee(
 
   async function checkScreen(host: string, command: string) {
     const { stdout } = await machines.tryOn(host, command);
-    const lines = stdout.trimEnd().split('\n');
-    const rows = lines.reduce((sum, line) => sum + Math.max(1, Math.ceil(line.length / screen.columns)), 0);
-    if (rows > screen.rows) addFault(`${command} on ${host} prints ${rows} rows:\n${stdout}`);
+    if (!fitsOneScreen(stdout)) addFault(`${command} on ${host} prints too many rows:\n${stdout}`);
   }
 
   async function read(host: string, command: string, isCareful: boolean): Promise<JsonGuide> {
