@@ -70,6 +70,26 @@ test.concurrent('rescue quorum notices an empty majority that has overtaken the 
   expect(await readKeys('m1')).toBe(keys);
 });
 
+test.concurrent('a block of --undo stops if the cluster has changed', async () => {
+  await using machines = await startMachines({ version: '3.5' });
+  const { expectNext, follow, readKeys } = createOperator(machines, 'm1');
+  const undo = `${rescue} --undo`;
+  const keys = await loseQuorum(machines, 'running');
+  await follow(rescue, 'snapshot', 'fence', 'copy', 'restore', 'install', 'start');
+  await expectNext(rescue, 'rejoin');
+  const expectLatePasteToStop = async (host: string) => {
+    const block = (await expectNext(undo, 'put-back')).stages[0]?.steps[0]?.command ?? '';
+    await machines.retryOn('m1', `etcdctl put late-${host} write`);
+    expect((await machines.tryOn(host, block)).stdout).toContain('Not run: the cluster has changed');
+    expect(await readKeys(host)).toContain(`late-${host}`);
+  };
+  await expectLatePasteToStop('m1');
+  await follow('etcdoc rescue member m2', 'add', 'join', 'promote');
+  await expectLatePasteToStop('m2');
+  await follow(undo, 'put-back', 'put-back', 'start');
+  expect(await readKeys('m1')).toBe(keys);
+});
+
 test.concurrent('a first server that has started without its data does not pass for the cluster', async () => {
   await using machines = await startMachines({ version: '3.5' });
   await machines.retryOn('m2', 'etcdctl put last write');

@@ -155,6 +155,9 @@ export type QuorumEvidence = FileEvidence & {
   readonly emptyStart?: EmptyStart | undefined;
 };
 
+/** `at` is the time of the run, in epoch ms. */
+export type UndoEvidence = QuorumEvidence & { readonly at: number };
+
 /** The members before the rebuild. A copy with a single member can be of a cluster that had started empty. */
 export function listFormerMembers({ work }: RescueFiles) {
   const files = [work?.copy, work?.snapshot, work?.source].filter((file) => file?.members.length);

@@ -1,13 +1,13 @@
 import { isPresent, prefixStep } from '../../model/core/step.ts';
 import { joinLabels } from '../../util/format.ts';
 import { findOwnRecord, listNamedMembers } from './data-file.ts';
-import { isRebuilt, listFormerMembers, type QuorumEvidence, type RescueHost } from './evidence.ts';
+import { isRebuilt, listFormerMembers, type RescueHost, type UndoEvidence } from './evidence.ts';
 import { createStage, type RescueGuide, type Stage, stopRescue } from './guide.ts';
 import { formatRevisions, measureRestore } from './old-cluster.ts';
 import { listHistoryConflicts } from './other-history.ts';
 import { startHint } from './procedures/common-steps.ts';
 import { pickProcedure } from './procedures/procedures.ts';
-import { createArchiveStep, createReviveStep } from './service-steps.ts';
+import { createArchiveStep, createFenceStage, createReviveStep } from './service-steps.ts';
 import {
   buildEtcdocCommand,
   requireSamePlan,
@@ -18,13 +18,17 @@ import {
 import { requireNoPath, requireOwner } from './steps/preconditions.ts';
 import { moveDataAside, putBackMember, toShellPaths, waitForExit } from './steps/shell.ts';
 import { type RescueStep, type RescueTarget, renderStep } from './steps/step-record.ts';
+import { describeClusterState, isTakingWrites, listLatePasteGuards, requireFreshPaste } from './undo-guards.ts';
 import { markUntested } from './untested.ts';
 
 /** The way back to the old cluster from any stage of a rebuild. */
-export const planUndo = (evidence: QuorumEvidence): RescueGuide => markUntested(evidence, planWayBack(evidence));
+export const planUndo = (evidence: UndoEvidence): RescueGuide => ({
+  ...markUntested(evidence, planWayBack(evidence)),
+  clusterState: describeClusterState(evidence),
+});
 
-function planWayBack(evidence: QuorumEvidence): RescueGuide {
-  const { host, files, probed } = evidence;
+function planWayBack(evidence: UndoEvidence): RescueGuide {
+  const { host, files } = evidence;
   const { work, local } = files;
   const check = { where: 'to check the cluster', command: buildEtcdocCommand(evidence, 'rescue quorum') };
   const { manualUndo } = pickProcedure(evidence);
@@ -68,6 +72,16 @@ function planWayBack(evidence: QuorumEvidence): RescueGuide {
     };
   }
 
+  const { stages, ...loss } = planPutBack(evidence, host, self);
+  // Until the old data is back, the start would start the restored data.
+  const laterStart = work.copy === undefined ? [] : start.map((stage) => ({ ...stage, steps: [] }));
+  return { ...guide, ...loss, stages: [...stages, ...laterStart, archive] };
+}
+
+/** Replaces the data of the new cluster on every member, and on this host last. */
+function planPutBack(evidence: UndoEvidence, host: RescueHost, self: RescueTarget) {
+  const { files, probed } = evidence;
+  const { work, local } = files;
   const rejoined = listNamedMembers(local)
     .filter(({ id, name }) => id !== local?.wal?.memberId && name !== '')
     .map((member) => toRescueTarget(evidence, toUnpolledSample(member)));
@@ -76,25 +90,39 @@ function planWayBack(evidence: QuorumEvidence): RescueGuide {
   const responds = ({ sample }: RescueTarget) => probed.some(({ id, clusterId }) => id === sample.id && clusterId);
   const silent = rejoined.filter((member) => !responds(member));
   const { written } = measureRestore(evidence);
+  const others = rejoined.filter(isServing);
+  const isBusy = isTakingWrites(evidence);
+  const ongoing = isBusy ? ', and more while clients keep writing' : '';
   return {
-    ...guide,
-    headline: `Going back gives up ${formatRevisions(written)} written since the restore. Restart all clients afterwards.`,
+    headline: `Going back gives up ${formatRevisions(written)} written since the restore${ongoing}. Restart all clients afterwards.`,
     cautions: [
       silent.length > 0 &&
         `It is unknown whether the old data is back on ${joinLabels(silent)}. A member that still has the new data must stay off until rescue member replaces it.`,
     ].filter(isPresent),
     stages: [
-      ...rejoined.filter(isServing).map((member) => createPutBackStage(evidence, host, member, 'start')),
-      createPutBackStage(evidence, host, self, work.copy === undefined ? 'no-data' : 'stay-stopped'),
-      // Until then, this step would start the restored data.
-      ...(work.copy === undefined ? [] : start.map((stage) => ({ ...stage, steps: [] }))),
-      archive,
+      ...others.map((member) => createPutBackStage(evidence, host, member, 'start')),
+      // Without the others, a larger cluster has no quorum, so its writes have ended by then.
+      ...(isBusy && others.length === 0 ? [createStopStage(evidence, self)] : []),
+      createPutBackStage(evidence, host, self, work?.copy === undefined ? 'no-data' : 'stay-stopped'),
     ],
   };
 }
 
+/** The last step needs a final count of the writes that it gives up. */
+function createStopStage(evidence: UndoEvidence, self: RescueTarget): Stage {
+  const clusterId = evidence.files.local?.wal?.clusterId;
+  return createFenceStage(evidence, [self], {
+    title: `Stop the writes to the new cluster on ${self.label}`,
+    loss: 'The next run then counts the revisions that going back gives up.',
+    requireOld: (paths) => clusterId !== undefined && requireOwner(paths, [clusterId], notNewData),
+    expiry: requireFreshPaste(evidence),
+  });
+}
+
+const notNewData = 'this is not the data of the new cluster';
+
 function createPutBackStage(
-  evidence: QuorumEvidence,
+  evidence: UndoEvidence,
   host: RescueHost,
   member: RescueTarget,
   mode: 'start' | 'stay-stopped' | 'no-data',
@@ -105,7 +133,6 @@ function createPutBackStage(
     isPresent,
   );
   const newClusterId = local?.wal?.clusterId;
-  const failure = 'this is not the data of the new cluster';
   const starts = mode === 'start';
   const hadNoData = mode === 'no-data';
   const step = renderStep({
@@ -113,8 +140,9 @@ function createPutBackStage(
     paths: host,
     requires: [
       newClusterId === undefined
-        ? requireNoPath(toShellPaths(host).database, failure)
-        : requireOwner(host, [newClusterId], failure),
+        ? requireNoPath(toShellPaths(host).database, notNewData)
+        : requireOwner(host, [newClusterId], notNewData),
+      ...(newClusterId === undefined ? [] : listLatePasteGuards(evidence, host, starts ? 'other' : 'self')),
     ],
     commands: [
       service?.stop,

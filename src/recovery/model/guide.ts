@@ -18,6 +18,8 @@ export type RescueGuide = {
   readonly notes?: readonly RescueStep[] | undefined;
   /** A cluster with the ID of the local data, but a different history, is running. The guard of a start reads this. */
   readonly hasOtherHistory?: boolean | undefined;
+  /** The state of the local cluster, as `MEMBERS/REVISION`. The guards of `--undo` read this. */
+  readonly clusterState?: string | undefined;
   /** The command that verifies progress. */
   readonly rerun?: string | undefined;
 };

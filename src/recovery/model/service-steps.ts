@@ -32,12 +32,13 @@ type Fence = {
   readonly loss: string;
   /** Keeps the step from stopping a member that has rejoined since. */
   readonly requireOld: (paths: RescueHost) => Optional<Precondition>;
+  readonly expiry?: Precondition | undefined;
 };
 
 /** Stops members that run with data which is about to be replaced. */
 export function createFenceStage(evidence: RescueEvidence, members: readonly RescueTarget[], fence: Fence): Stage {
   const { service } = pickProcedure(evidence);
-  const { title, loss, requireOld } = fence;
+  const { title, loss, requireOld, expiry } = fence;
   if (service === undefined)
     return createStage('fence', title, [
       `Stop etcd on ${joinLabels(members)}, and make sure that nothing restarts it. ${loss}`,
@@ -48,7 +49,7 @@ export function createFenceStage(evidence: RescueEvidence, members: readonly Res
     renderStep({
       host,
       paths: guard ? paths : undefined,
-      requires: [guard],
+      requires: [guard, expiry],
       commands: [service.stop],
       effect: `This stops ${service.scope ?? 'etcd'}. ${loss}`,
       undo: 'Start etcd again. Its data does not change.',

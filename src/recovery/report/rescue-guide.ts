@@ -181,6 +181,7 @@ export function formatGuideJson(problem: string, guide: RescueGuide, at: number)
     summary: guide.headline,
     next: findNextStage(guide)?.id ?? null,
     otherHistory: guide.hasOtherHistory === true,
+    ...(guide.clusterState !== undefined && { clusterState: guide.clusterState }),
     evidence,
     advice: advice.map(toStepJson),
     begin: guide.begin?.map(toStepJson) ?? null,

@@ -70,7 +70,7 @@ export function planEveryStage(distribution: DistributionId, root = ''): Record<
     makeDataDir('a', revision, { path: dataDir, names: 'a', wal: { clusterId: 'fedcba9876543210' } }),
   );
   const planUndoStage = (files: Partial<RescueFiles>) =>
-    planUndo({ ...setup, view: undefined, probed, files: { given: [], work: copied, ...files } });
+    planUndo({ ...setup, at: 0, view: undefined, probed, files: { given: [], work: copied, ...files } });
   const subject = [identify('c').name, identify('c').peerUrls[0]] as [string, string];
   const member = (plans: Parameters<typeof planMember>[0], changes: Parameters<typeof planMember>[1] = {}) =>
     planMember({}, { ...setup, view: makeViewWithAddresses(plans), snapshot: saved, ...changes }, subject);

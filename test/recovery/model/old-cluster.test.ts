@@ -103,6 +103,7 @@ test('a voter that fails after it has rejoined gets a step', () => {
 const startOld = 'Start etcd on a with its old data';
 const planRescueUndo = (files: Partial<RescueFiles>, probed = makeProbes()) =>
   planUndo({
+    at: 0,
     ...{ view: undefined, distribution: 'systemd', connection: {}, flags: '', host, programs, probed },
     files: { given: [], ...files },
   });
@@ -121,6 +122,20 @@ test.each<[string, string[], ...Parameters<typeof planRescueUndo>]>([
 ])('the way back when %s', (_, titles, ...input) =>
   expect(planRescueUndo(...input).stages?.map(({ title }) => title) ?? []).toEqual(titles),
 );
+
+test('while clients write, only the step of another member runs without comparing the revision', () => {
+  const planBusy = (names: string, probed = makeProbes()) =>
+    planUndo({
+      ...{ at: 0, view: { ...view, revisionPerSecond: 5 }, distribution: 'systemd', connection: {}, flags: '' },
+      ...{ host, programs, probed, files: { given: [], work, local: makeRebuiltDataDir(names) } },
+    });
+  const [stop, putBack] = listPendingCommands(planBusy('a'));
+  expect(stop).toMatch(/\$\(date \+%s\) -lt 600 .* systemctl stop etcd\)$/);
+  expect(putBack).toContain('"clusterState": "1/1000000107"');
+  const [other, self] = listPendingCommands(planBusy('ab', makeReturnedProbes(1n, 'e2')));
+  expect(other).toMatch(/\$\(date \+%s\) -lt 600 .*"clusterState": "2\/' /);
+  expect(self).toContain('"clusterState": "2/1000000107"');
+});
 
 test('the way back does not start a host that had no data', () => {
   const source = makeSnapshot(100, { names: 'bc' });

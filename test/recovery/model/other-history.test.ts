@@ -100,6 +100,11 @@ test('after a restore, a lower revision does not hide the writes of a cluster wi
 
 test('the way back does not start the old data beside such a cluster', () => {
   const base = { view, distribution: 'systemd', connection: {}, flags: '', host, programs, probed } as const;
-  const { stages } = planUndo({ ...base, files: { local, work, given: [] }, histories: compare('local', 'write') });
+  const { stages } = planUndo({
+    ...base,
+    at: 0,
+    files: { local, work, given: [] },
+    histories: compare('local', 'write'),
+  });
   expect(stages?.map(({ id }) => id)).toEqual(['archive']);
 });

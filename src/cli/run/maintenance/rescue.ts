@@ -68,7 +68,7 @@ export async function runRescueQuorum(paths: readonly string[], flags: GuideFlag
       const hashes = needsHashes && !flags.undo ? await compareMemberHashes({ view, connection }, signal) : undefined;
       return { ...base, view, files, probed: members, histories, hashes, peerUrls: flags.peerUrl, backupDir: backups };
     };
-    if (flags.undo) return planUndo(await observe(probed, []));
+    if (flags.undo) return planUndo({ ...(await observe(probed, [])), at: Date.now() });
     const hasQuorum = firstView?.quorum.state === 'ok' && firstView.clusterId !== undefined;
     if (hasQuorum && isRebuilt(files)) return planQuorumRescue(await observe(probed, []));
     show('verifying backups ...');

@@ -56,6 +56,12 @@ export function requireCopied(paths: DataPaths): Precondition {
   };
 }
 
+/** `at` is in epoch ms. */
+export const requireTimeBefore = (at: number, failure: string): Precondition => ({
+  test: `[ $(date +%s) -lt ${Math.floor(at / 1000)} ]`,
+  failure,
+});
+
 /** Plans again with `command`, which prints JSON. Only this notices that a member on another host has returned. */
 export const requireGuideField = (command: string, field: 'next' | 'result', value: string): Precondition => ({
   test: `${command} | grep -q '"${field}": "${value}"'`,
