@@ -38,7 +38,8 @@ export type StepContext = Pick<MemberClients, 'client' | 'writer'> & {
   readonly outcomes: readonly StepOutcome[];
 };
 
-type StepResult = Omit<StepOutcome, 'step' | 'status'>;
+/** `step` is set if the step ran differently than planned, such as on another member. */
+type StepResult = Omit<StepOutcome, 'step' | 'status'> & { readonly step?: PlanStep };
 
 /** Runs a step and waits until it has taken effect. Throws if the step fails. */
 export type RunStep<S extends PlanStep> = (step: S, context: StepContext) => AsyncGenerator<ActionEvent, StepResult>;

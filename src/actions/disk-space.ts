@@ -1,6 +1,6 @@
 import { etcdReserveBytes } from '../collector/etcd-files/wal-file.ts';
-import type { LocalConnection } from '../collector/wal/local-connection.ts';
-import { type DataLocation, resolveWalDirectory } from '../collector/wal/wal-files.ts';
+import { type LocalConnection, toDataLocation } from '../collector/wal/local-connection.ts';
+import { type DataLocation, findWalOwner, resolveWalDirectory } from '../collector/wal/wal-files.ts';
 import { guardedFs } from '../system/guarded-fs/guarded-fs.ts';
 import { formatBytes } from '../util/format.ts';
 import type { LocalDiskSpace } from './model/space.ts';
@@ -13,7 +13,6 @@ export async function checkFreeSpace(
   directory: string,
   bytes: number,
   etcd: DataLocation | undefined,
-  subject = 'the snapshot',
 ): Promise<string | undefined> {
   const { bavail, bsize, blocks } = await guardedFs.statfs(directory);
   if (blocks === 0) return undefined;
@@ -22,14 +21,15 @@ export async function checkFreeSpace(
   const missing = bytes + (isShared ? etcdReserveBytes : 0) - free;
   if (missing <= 0) return undefined;
   const reserveNote = isShared ? `, of which etcd needs ${formatBytes(etcdReserveBytes)}` : '';
-  return `${subject} needs ${formatBytes(bytes)}, but ${directory} has ${formatBytes(free)} free${reserveNote}: ${formatBytes(missing)} short`;
+  return `the snapshot needs ${formatBytes(bytes)}, but ${directory} has ${formatBytes(free)} free${reserveNote}: ${formatBytes(missing)} short`;
 }
 
-/** Returns the space available for a copy on the local etcd's disk, or undefined if that is unknown. */
-export async function readLocalDisk({ dataDir }: LocalConnection): Promise<LocalDiskSpace | undefined> {
-  const disk = dataDir === undefined ? undefined : await guardedFs.statfs(dataDir).catch(() => undefined);
+/** Returns undefined if no etcd on this host is known, or its disk cannot be measured. */
+export async function readLocalDisk(connection: LocalConnection): Promise<LocalDiskSpace | undefined> {
+  const etcd = toDataLocation(connection);
+  const disk = etcd && (await guardedFs.statfs(etcd.dataDir).catch(() => undefined));
   if (disk === undefined || disk.blocks === 0) return undefined;
-  return { freeBytes: disk.bavail * disk.bsize - etcdReserveBytes };
+  return { freeBytes: disk.bavail * disk.bsize, reserveBytes: etcdReserveBytes, owner: await findWalOwner(etcd) };
 }
 
 async function isOnEtcdDisk(directory: string, etcd: DataLocation): Promise<boolean> {

@@ -20,6 +20,7 @@ import {
   StepStoppedError,
   toProgress,
 } from './action-context.ts';
+import { addCompactionHint } from './compaction-hint.ts';
 import { readLocalDisk } from './disk-space.ts';
 import { checkSameCluster, guardStep } from './guard-step.ts';
 import { createLeaseClockReader } from './lease-clock.ts';
@@ -76,8 +77,9 @@ export async function prepareAction(
     (latest) => ({ plan: makePlan(latest, disk), isSettled: !hasSuspectedStall(latest) }),
     ({ plan: candidate, isSettled }) => isSettled && (isPlan(candidate) || candidate.kind === 'nothing'),
   );
-  const { plan } = value;
-  if (!isPlan(plan)) return plan;
+  if (!isPlan(value.plan)) return value.plan;
+  using clients = toDisposable(io.createMemberClients(view, connection));
+  const plan = await addCompactionHint(value.plan, { ...clients, view, signal });
   const prompt = plan.confirm && { text: `${capitalize(plan.title)}.`, confirm: plan.confirm };
   return {
     plan,

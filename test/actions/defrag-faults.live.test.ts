@@ -31,7 +31,7 @@ async function listInDefragOrder(): Promise<LabMember[]> {
 async function runDuringDefrag(member: LabMember, then: (child: { readonly signal: () => void }) => Promise<void>) {
   // A slower disk would fail the write test before the defragmentation.
   const heal = await slowDownDisk(member, 700);
-  const [file, ...words] = await resolveProgramCommand('defrag', '--cluster', '--compaction=false');
+  const [file, ...words] = await resolveProgramCommand('defrag', '--cluster');
   const child = spawn(file, words, { env: { PATH: process.env.PATH, HOME: '/nonexistent', ...program.env } });
   let [stdout, stderr] = ['', ''];
   child.stdout.on('data', (text) => {
@@ -71,7 +71,7 @@ test('Ctrl-C in the pause after the leadership transfer stops there', async () =
   const leader = await waitForLeader(cluster);
   const flags = ['--endpoints', leader.clientUrl, '--move-leader', '--wait-between-defrags=60s', '-o', 'json'];
   const ending = new AbortController();
-  const running = program.run(['defrag', '--compaction=false', ...flags], { signal: ending.signal });
+  const running = program.run(['defrag', ...flags], { signal: ending.signal });
   await eventually(async () => (await waitForLeader(cluster)) !== leader, { label: 'could start an election' });
   ending.abort();
   const { code, stdout } = await running;
@@ -125,7 +125,7 @@ test('a member that freezes right after its defragmentation blocks the remaining
     isFrozen = true;
     pause(first);
   };
-  const running = program.run(['defrag', '--cluster', '--compaction=false'], { onStdout });
+  const running = program.run(['defrag', '--cluster'], { onStdout });
   const { code, stdout } = await running.finally(() => resume(first));
   expect(code, stdout).toBe(1);
   expect(listDefragmentedMembers(stdout)).toEqual([first.name]);

@@ -11,7 +11,7 @@ import { isRunning, type LabMember } from '../../lab/cluster/member.ts';
 import { restart, terminate } from '../../lab/inject/signals.ts';
 import { eventually } from '../../lab/wait.ts';
 import { runWithShortTimings } from '../scenarios/with-short-timings.ts';
-import { createClusterRunner, listDefragmentedMembers } from './cluster-runner.ts';
+import { assertSerialDefrags, createClusterRunner, listDefragmentedMembers } from './cluster-runner.ts';
 
 runWithShortTimings();
 
@@ -56,18 +56,20 @@ function fillDisk(one: LabMember): void {
   writeFileSync(getFillerPath(one), Buffer.alloc(bavail * bsize - 8 * mebi));
 }
 
-test('the plan reports a full local disk and advises checking the others', async () => {
-  const { code, stdout } = await program.run(['rescue', 'nospace', '--dry-run', '--data-dir', member.dataDir]);
-  expect({ code, stdout: stdout.replaceAll(/\s+/g, ' ') }).toMatchObject({
-    code: 0,
-    stdout: expect.stringMatching(
-      / - m1, m2 and m3 run 3\.4\.\d+: a member that runs out of disk space during defragmentation crashes on the next write\. - m2 lacks disk space for defragmentation: the copy of its data needs \d+M, .* Free disk space first, unless .* - m1 and m3 need disk space for a copy of the data, \d+M at most\. Check df first\. /,
-    ),
-  });
+test.each([
+  [['rescue', 'nospace', '--yes'], 'FAILED rescue: '],
+  [['defrag', '--cluster'], 'REFUSED defrag: nothing was changed: '],
+])('%j defragments no member if the local disk has no room, and says how much to add', async (args, result) => {
+  const { code, stdout } = await program.run(args, { env: { ETCDOC_DATA_DIR: member.dataDir } });
+  expect(code, stdout).toBe(1);
+  expect(assertSerialDefrags(cluster)).toBe(0);
+  expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(
+    new RegExp(`${result}a defragmentation needs \\d+M .* but m2 has only [\\d.]+M free: add at least \\d+M`),
+  );
 });
 
 test('warns that a member will exit on the next write after a failed defragmentation, and the advice recovers it', async () => {
-  const { code, stdout } = await program.run(['defrag', '--compaction=false', '--endpoints', member.clientUrl]);
+  const { code, stdout } = await program.run(['defrag', '--endpoints', member.clientUrl]);
   expect(code).toBe(1);
   expect(listDefragmentedMembers(stdout)).toEqual([]);
   expect(stdout.replaceAll(/\s+/g, ' ')).toMatch(
@@ -80,7 +82,7 @@ test('warns that a member will exit on the next write after a failed defragmenta
   await restart(cluster, member);
   // After two exits in a row the member can count as crash-looping until it has run for a while.
   await eventually(async () => {
-    const second = await program.run(['defrag', '--compaction=false', '--endpoints', member.clientUrl]);
+    const second = await program.run(['defrag', '--endpoints', member.clientUrl]);
     expect(second.code, second.stdout).toBe(0);
     return true;
   });

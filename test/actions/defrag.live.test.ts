@@ -38,15 +38,27 @@ test('a slow connection gets the full --dial-timeout', async () => {
   expect(stdout).toMatch(/^Plan: defragment 3 members/);
 });
 
-test('without a terminal, compacts and shrinks every database under load, leader last', async () => {
+test('without a terminal, keeps the history, and says that a compaction would free more', async () => {
+  await program.etcdctl('put', 'config', 'precious');
+  const revision = [...(await program.readStatuses()).values()].map(({ header }) => header.revision);
+  await program.etcdctl('del', 'config');
+  const hint = /A compaction would probably free much more: .*--compaction\./s;
   await leaveUnusedSpace(cluster, 6);
+  const { code, stdout } = await program.run(['defrag', '--cluster']);
+  expect(code, stdout).toBe(0);
+  expect(listDefragmentedMembers(stdout)).toHaveLength(3);
+  expect(stdout).toMatch(hint);
+  expect(await program.etcdctl('get', 'config', `--rev=${Math.max(...revision)}`)).toContain('precious');
+});
+
+test('with --compaction, shrinks every database under load, leader last', async () => {
   const before = await readDbSizes();
   const leader = await waitForLeader(cluster);
   const load = startLoad(cluster, { putsPerSecond: 20, seconds: 120 });
   try {
-    const { code, stdout, stderr } = await program.run(['defrag', '--cluster', '--move-leader']);
+    const { code, stdout, stderr } = await program.run(['defrag', '--cluster', '--compaction', '--move-leader']);
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' });
-    expect(stdout).toMatch(/ defrag runs without asking, and compacts all history .* done +compacted to revision/s);
+    expect(stdout).toMatch(/ done +compacted to revision/);
     expect(listDefragmentedMembers(stdout)).toHaveLength(3);
     const state = `${leader.name} is healthy \\(read in .*\\): id ${leader.id}, leader`;
     expect(stdout).toMatch(
@@ -87,7 +99,7 @@ test('etcd-defrag invocations work the same: one endpoint, several, all, and by 
 });
 
 test('etcd-defrag variables work too, and the result is available as JSON', async () => {
-  const env = { ETCD_DEFRAG_ENDPOINTS: cluster.endpoints[1] ?? '', ETCD_DEFRAG_COMPACTION: 'false' };
+  const env = { ETCD_DEFRAG_ENDPOINTS: cluster.endpoints[1] ?? '', ETCD_DEFRAG_COMPACTION: 'true' };
   const { code, stdout } = await program.run(['defrag', '-o', 'json'], { env });
   expect(code).toBe(0);
   expect(JSON.parse(stdout)).toMatchObject({
@@ -95,7 +107,10 @@ test('etcd-defrag variables work too, and the result is available as JSON', asyn
     action: 'defrag',
     result: 'done',
     exitCode: 0,
-    steps: [{ kind: 'defragment', member: cluster.members[1]?.name, result: 'done', bytesAfter: expect.any(Number) }],
+    steps: [
+      { kind: 'compact' },
+      { kind: 'defragment', member: cluster.members[1]?.name, result: 'done', bytesAfter: expect.any(Number) },
+    ],
     notDone: [],
   });
   const { before, after } = JSON.parse(stdout).members;
@@ -106,6 +121,15 @@ test('etcd-defrag variables work too, and the result is available as JSON', asyn
     const revision = String(statuses.get(clientUrl)?.header.revision);
     expect(after).toContainEqual(expect.objectContaining({ id, name, health: 'healthy', leader, revision }));
   }
+});
+
+test('the plan suggests no compaction for a database of current keys', async () => {
+  for (let index = 0; index < 32; index += 1)
+    await cluster.members[0]?.api.put(`kept/${index}`, new Uint8Array(65_536));
+  await program.run(['defrag', '--cluster']);
+  const { stdout } = await program.run(['defrag', '--cluster', '--dry-run']);
+  expect(stdout).toMatch(/^Plan: .* [\d.]+M in use/s);
+  expect(stdout).not.toContain('compaction');
 });
 
 test('a learner is skipped, or rejected if it is the only target', async () => {

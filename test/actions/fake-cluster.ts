@@ -1,6 +1,6 @@
 import { onTestFinished, vi } from 'vitest';
 import { toLabConnection } from '../../lab/cluster/connection.ts';
-import { makeWrites, startTimeMs, toMemberId } from '../../lab/samples/samples.ts';
+import { startTimeMs, toMemberId } from '../../lab/samples/samples.ts';
 import type { ActionOptions } from '../../src/actions/action-context.ts';
 import { planDefragmentation } from '../../src/actions/model/defrag.ts';
 import type { ActionResult } from '../../src/actions/model/outcome.ts';
@@ -59,8 +59,6 @@ export function startFakeCluster(members: Cluster = {}) {
     idleIndex: undefined as bigint | undefined,
     /** The second at which each member's process started, as its lease ids show it. */
     startedAt: {} as Record<string, number>,
-    /** The member whose WAL is on this host. */
-    localMember: undefined as string | undefined,
     /** The `errors` in the Status response of every member. */
     alarms: [] as string[],
     /** The result of HashKV by member; 1 unless listed. */
@@ -92,9 +90,7 @@ export function startFakeCluster(members: Cluster = {}) {
       const leaderId = status.leaderId && toMemberId(cluster.leader);
       return { ...member, status: { ...status, ...indexes, leaderId, term, errors: [...status.errors, ...alarms] } };
     });
-    const writes =
-      cluster.localMember === undefined ? undefined : makeWrites([], { memberId: toMemberId(cluster.localMember) });
-    return { ...sample, intervalSeconds: 1, clusterId, members, writes, reservation: lock.holder() };
+    return { ...sample, intervalSeconds: 1, clusterId, members, reservation: lock.holder() };
   }
 
   function createClient(name: string) {

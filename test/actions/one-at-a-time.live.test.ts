@@ -18,7 +18,7 @@ const readReservation = async () => (await program.etcdctl('get', 'etcdoc/reserv
 
 test('defragmentations started simultaneously on every node run in sequence', async () => {
   const runs = await Promise.all(
-    cluster.members.map(({ clientUrl }) => program.run(['defrag', '--endpoints', clientUrl, '--compaction=false'])),
+    cluster.members.map(({ clientUrl }) => program.run(['defrag', '--endpoints', clientUrl])),
   );
   expect(runs.map(({ code }) => code)).toEqual([0, 0, 0]);
   expect(assertSerialDefrags(cluster)).toBe(3);

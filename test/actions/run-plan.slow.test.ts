@@ -92,16 +92,15 @@ describe('a defragmentation', () => {
     expect(cluster.changes).toEqual([]);
   });
 
-  test('skips the local member if its disk has no space for the copy', async () => {
+  test('touches no member if the local disk has no space for the copy', async () => {
     // Fake timers can pass the deadline of a real asynchronous call.
     const statfs = vi.spyOn(guardedFs, 'statfs').mockImplementation(async (path) => statfsSync(path));
     onTestFinished(() => statfs.mockRestore());
     const tooLarge = () => ({ status: { dbSizeBytes: 2e15, dbInUseBytes: 1e15 } });
     const cluster = startFakeCluster();
-    cluster.localMember = 'b';
-    const onPlanned = () => cluster.set({ b: tooLarge });
-    const { outcomes } = await runAction(defragAll, { onPlanned, dataDir: tmpdir(), continueOnError: false });
-    expect(outcomes).toMatchObject([{ status: 'failed', text: expect.stringContaining('the copy of the data needs') }]);
+    const onPlanned = () => cluster.set({ a: tooLarge });
+    const { outcomes } = await runAction(defragAll, { onPlanned, dataDir: tmpdir(), continueOnError: true });
+    expect(outcomes).toMatchObject([{ status: 'stopped', text: expect.stringContaining('add at least') }]);
     expect(cluster.changes).toEqual([]);
   });
 

@@ -33,7 +33,7 @@ test.each(Object.entries(faults))('with a voter %s no action runs, and it is not
     const why = new RegExp(
       `${stalled.name} (has stored no new entry|is hung)|test write through ${stalled.name} failed`,
     );
-    const defrag = await run('defrag', '--cluster', '--compaction=false');
+    const defrag = await run('defrag', '--cluster');
     expect(defrag.said).toMatch(why);
     expect(defrag.code).toBe(1);
     expect(defrag.said).not.toContain('is defragmented:');

@@ -17,7 +17,7 @@ export type ActionEntry = {
   readonly plan: (view: ClusterView, member: MemberView | undefined, disk?: LocalDiskSpace) => ActionPlan | NoPlan;
 };
 
-const defaultDefragRequest = { compaction: true, moveLeader: false, isWholeCluster: true };
+const defaultDefragRequest = { compaction: false, moveLeader: false, isWholeCluster: true };
 /** Must exceed the minute of uptime that a restarted voter needs to count as healthy. */
 const drainTimeoutSeconds = 300;
 

@@ -22,7 +22,14 @@ import {
   toNoPlan,
 } from './plan.ts';
 import { checkChange, toNamedMember } from './preconditions.ts';
-import { findDiskShortage, hasLocalWal, type LocalDiskSpace, repeatOnHosts, shouldDefragment } from './space.ts';
+import {
+  estimateCopyBytes,
+  findDiskShortage,
+  isDiskOfCluster,
+  type LocalDiskSpace,
+  repeatOnHosts,
+  shouldDefragment,
+} from './space.ts';
 import { checkStep, compactionCaution } from './steps.ts';
 
 export type DefragRequest = {
@@ -65,14 +72,17 @@ export function planDefragmentation(
   const [first, ...others] = targets;
   if (first === undefined) return refuseAction(skipped.join('; ') || 'no member is selected');
   const isSingle = others.length === 0;
-  // A compaction can make the copy small enough.
-  const shortage = isSingle && !request.compaction ? findDiskShortage(first, view, disk) : undefined;
-  if (shortage !== undefined) return refuseAction(shortage, 'free disk space first');
+  const defragSteps = targets.map((member) => toDefragStep(member, view, request));
+  const isAnyDue = defragSteps.some(({ condition }) => condition?.isMet ?? true);
+  // A compaction can make the copy small enough, so then only the run decides.
+  const shortage = isAnyDue && !request.compaction ? findDiskShortage(view, disk) : undefined;
+  if (shortage !== undefined) return refuseAction(shortage);
+  const unreached = listOutOfReach(chosen.filter(isVoter));
   const steps: PlanStep[] = [
     ...(request.compaction
       ? [{ kind: 'compact', seconds: estimateCompactionSeconds(view), isRescue: request.isRescue } as const]
       : []),
-    ...targets.map((member) => toDefragStep(member, view, request)),
+    ...defragSteps,
     ...(request.disarm === undefined
       ? []
       : ([{ kind: 'disarm', alarms: ['NOSPACE'], ...request.disarm }, { kind: 'try-write' }] as const)),
@@ -82,6 +92,7 @@ export function planDefragmentation(
     title: isSingle ? `defragment ${first.label}` : `defragment ${targets.length} members, one at a time`,
     steps: orderLeaderLast(steps, view),
     skipped,
+    gap: unreached.length === 0 ? undefined : `${joinLabels(unreached)} cannot be defragmented from here`,
     cautions: listDefragCautions(view, targets, request, disk),
     confirm: isSingle ? confirmMember(first) : confirmCluster(view),
     reorder: adaptToLeader,
@@ -169,23 +180,21 @@ function listBugCautions(targets: readonly MemberView[], conditions: ClusterCond
   });
 }
 
-/** etcd copies the data in use to a file next to the database. Only the local disk can be checked. */
 function listDiskCautions(
   targets: readonly MemberView[],
   view: ClusterView,
   compaction: boolean,
   disk: LocalDiskSpace | undefined,
 ): string[] {
-  const local = targets.find((member) => disk !== undefined && hasLocalWal(member, view));
-  const shortage = local && findDiskShortage(local, view, disk);
-  const others = targets.filter((member) => member !== local);
-  const copyBytes = Math.max(0, ...others.map(({ readings }) => readings.dbInUseBytes.value ?? 0));
-  const size = copyBytes > 0 ? `, ${formatBytes(copyBytes)} at most` : '';
-  const exception = compaction ? ', unless the compaction makes the copy small enough' : '';
-  const cautions = shortage === undefined ? [] : [`${shortage}. Free disk space first${exception}.`];
-  if (others.length === 0) return cautions;
-  const subject = `${joinLabels(others)} ${plural(others, 'needs', 'need')}`;
-  return [...cautions, `${subject} disk space for a copy of the data${size}. Check df first.`];
+  if (!isDiskOfCluster(disk, view)) {
+    const copyBytes = estimateCopyBytes(targets);
+    const size = copyBytes > 0 ? `, ${formatBytes(copyBytes)} at most` : '';
+    const subject = `${joinLabels(targets)} ${plural(targets, 'needs', 'need')}`;
+    return [`${subject} disk space for a copy of the data${size}. No disk is visible from here, so check df first.`];
+  }
+  const shortage = compaction ? findDiskShortage(view, disk) : undefined;
+  if (shortage === undefined) return [];
+  return [`The run stops after the compaction, unless that makes the data small enough. Now ${shortage}.`];
 }
 
 /** Returns the cleanup that a member needs after a failed defragmentation, before its next write. */

@@ -20,6 +20,8 @@ export type StepOutcome = {
   readonly isInterrupted?: boolean | undefined;
   /** The step is done, but its result shows that the run cannot succeed. */
   readonly stopReason?: string | undefined;
+  /** The step is done, but its result could not be confirmed. `text` says why. */
+  readonly isUnconfirmed?: boolean | undefined;
   /** One sentence without the final period. */
   readonly text: string;
   readonly seconds?: number | undefined;
@@ -90,7 +92,8 @@ export function concludeAction(plan: ActionPlan, run: FinishedRun): ActionResult
   // A step that failed or was stopped has already named such a voter.
   const damage = [...lostEffects.values(), ...(failures.length === 0 ? listFailedVoters(run.viewBefore, view) : [])];
   const problems = [...new Set([...failures.map(({ text }) => text), ...damage])];
-  const status = cancelled ? 'cancelled' : (failures.at(-1)?.status ?? (damage.length > 0 ? 'failed' : 'done'));
+  const ending = cancelled ? 'cancelled' : (failures.at(-1)?.status ?? (damage.length > 0 ? 'failed' : 'done'));
+  const isDone = ending === 'done' || ending === 'skipped';
   const lasting = outcomes.filter((outcome) => !lostEffects.has(outcome));
   const achieved =
     describeFreedSpace(lasting) ?? (cancelled || problems.length > 0 ? describeChanges(lasting) : undefined);
@@ -101,9 +104,16 @@ export function concludeAction(plan: ActionPlan, run: FinishedRun): ActionResult
     ...(remaining.length === 0 ? [] : [`not done: ${remaining.map(getStepName).join(', ')}`]),
   ];
   const summary = parts.length > 0 ? parts.join('; ') : describeSuccess(outcomes);
-  const next = view && plan.suggestNext?.(view, status === 'done');
-  const state = view && describeFinalState(view);
-  return { plan, status: status === 'skipped' ? 'done' : status, summary, next, state, outcomes, remaining };
+  const next = view && plan.suggestNext?.(view, isDone);
+  const result = { plan, summary, next, state: view && describeFinalState(view), outcomes, remaining };
+  return isDone ? concludeSuccess(result) : { ...result, status: ending };
+}
+
+/** A run without a failure is done only if its whole result was established. */
+function concludeSuccess(result: Omit<ActionResult, 'status'>): ActionResult {
+  const { plan, summary, outcomes } = result;
+  if (plan.gap !== undefined) return { ...result, status: 'unknown', summary: `${summary}; ${plan.gap}` };
+  return { ...result, status: outcomes.some(({ isUnconfirmed }) => isUnconfirmed) ? 'unknown' : 'done' };
 }
 
 /** Describes the voters that have failed since the run began to change the cluster. */

@@ -111,9 +111,12 @@ export type ReleaseStep = { readonly kind: 'release'; readonly member: NamedMemb
 
 export type SnapshotStep = {
   readonly kind: 'snapshot';
+  /** The preferred source. The run takes the first of `fallbacks` that it can confirm, if it cannot confirm this one. */
   readonly member: NamedMember;
+  readonly fallbacks: readonly NamedMember[];
   /** Undefined for standard output. */
   readonly file?: string | undefined;
+  /** Only a confirmed snapshot replaces a file. */
   readonly overwrite: boolean;
   /** The database size at planning time. */
   readonly bytes?: number | undefined;
@@ -127,6 +130,8 @@ export type ActionPlan = {
   readonly steps: readonly PlanStep[];
   /** One reason for each skipped member. */
   readonly skipped?: readonly string[] | undefined;
+  /** What was asked for, but is out of reach. The run then ends as `unknown` at best. */
+  readonly gap?: string | undefined;
   /** Risks for clients and the cluster during the run. */
   readonly cautions: readonly string[];
   /** Undefined if the plan does not change the cluster. */

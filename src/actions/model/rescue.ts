@@ -66,6 +66,8 @@ export function planRescue(
     ...plan,
     action: 'rescue',
     title: 'free space in a full database',
+    // The result of a rescue is that writes work, which the run verifies from any host.
+    gap: undefined,
     steps: [...plan.steps, { kind: 'growth', seconds: timings.growthWatchSeconds }],
     skipped: [
       ...excluded.flatMap((member) => `${explainIneligibility(member)} and is skipped`),

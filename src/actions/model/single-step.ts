@@ -102,10 +102,7 @@ export function planCompaction(view: ClusterView, revision: bigint | undefined):
   };
 }
 
-/**
- * Prefers a follower that has just served a read, because it has every write. Works without quorum, and writes to
- * standard output if there is no `file`.
- */
+/** Prefers a healthy follower. Works without quorum, and writes to standard output if there is no `file`. */
 export function planSnapshot(view: ClusterView, file: string | undefined, overwrite: boolean): ActionPlan | NoPlan {
   const candidates = view.members.filter(
     (member) => isCallable(member) && (member.role === 'follower' || member.role === 'leader'),
@@ -115,17 +112,12 @@ export function planSnapshot(view: ClusterView, file: string | undefined, overwr
     (member.reads === 'served' ? 0 : 4) +
     (isCaughtUp(member) ? 0 : 2) +
     (member.role === 'leader' ? 1 : 0);
-  const [source] = candidates.toSorted((a, b) => rank(a) - rank(b));
+  const [source, ...others] = candidates.toSorted((a, b) => rank(a) - rank(b));
   if (source === undefined) {
     if (findDenialReason(view) === undefined && view.members.some(isCallable))
       return refuseAction('only learners are reachable, and they do not serve snapshots');
     return reportNoResponse(view);
   }
-  const { healthy, needed } = view.quorum;
-  const problem =
-    explainIneligibility(source) ??
-    (healthy < needed ? `only ${healthy} of ${view.quorum.voters} voters respond` : undefined) ??
-    (source.reads === 'late' ? `reads through ${source.label} do not complete in time` : undefined);
   return {
     action: 'snapshot',
     title: `take a snapshot of ${source.label}`,
@@ -133,16 +125,17 @@ export function planSnapshot(view: ClusterView, file: string | undefined, overwr
       {
         kind: 'snapshot',
         member: toNamedMember(source),
+        fallbacks: others.map(toNamedMember),
         file,
         overwrite,
         bytes: source.readings.dbSizeBytes.value,
       },
     ],
-    cautions: [
-      ...(problem === undefined ? [] : [`It is possibly not the latest state: ${problem}.`]),
-      ...(isAlarmActive(view, 'CORRUPT')
-        ? ["The CORRUPT alarm is active: the members hold different data, and this is one member's copy."]
-        : []),
-    ],
+    cautions:
+      others.length === 0
+        ? []
+        : [
+            `The voters first hash their data. If ${source.label} does not agree with a majority, another member is used.`,
+          ],
   };
 }

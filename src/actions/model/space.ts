@@ -3,6 +3,7 @@ import type { Step } from '../../model/core/step.ts';
 import { hasPrivatePort } from '../../model/sample/access.ts';
 import { isAlarmActive } from '../../model/view/alarms.ts';
 import { listOutOfReach } from '../../model/view/members/members.ts';
+import { isVoter } from '../../model/view/quorum.ts';
 import {
   defaultQuotaBytes,
   findQuotaMismatch,
@@ -90,19 +91,40 @@ export function shouldDefragment(
   return matchesWith(inUse) || (isAlarmActive({ alarms }, 'NOSPACE') && matchesWith(0));
 }
 
-export type LocalDiskSpace = { readonly freeBytes: number };
+/** The disk of the etcd on this host. */
+export type LocalDiskSpace = {
+  readonly freeBytes: number;
+  /** The space that etcd needs for its own writes during a long operation. */
+  readonly reserveBytes: number;
+  /** Undefined if the WAL cannot be read. */
+  readonly owner?: { readonly memberId: string; readonly clusterId: string } | undefined;
+};
 
-/** The local member is the one whose WAL etcdoc reads. */
-export const hasLocalWal = ({ id }: Pick<MemberView, 'id'>, { writes }: ClusterView): boolean =>
-  writes?.memberId === id;
+export const isDiskOfCluster = (disk: LocalDiskSpace | undefined, { clusterId }: ClusterView): disk is LocalDiskSpace =>
+  disk !== undefined && (disk.owner === undefined || disk.owner.clusterId === clusterId);
 
-/** Returns a message if this is the local member and its disk has no space for a copy of its data. */
-export function findDiskShortage(member: MemberView, view: ClusterView, disk?: LocalDiskSpace): string | undefined {
-  const copyBytes = member.readings.dbInUseBytes.value;
-  if (disk === undefined || copyBytes === undefined || !hasLocalWal(member, view) || copyBytes <= disk.freeBytes)
-    return undefined;
-  return `${member.label} lacks disk space for defragmentation: the copy of its data needs ${formatBytes(copyBytes)}, but only ${formatBytes(Math.max(0, disk.freeBytes))} is available`;
+/** `formatBytes` rounds to two digits, and adding the printed amount must be enough. */
+const roundingMargin = 1.05;
+
+/**
+ * Says how much space to add if a copy of the data does not fit. Members usually have equal disks, so the local disk
+ * stands for all of them.
+ */
+export function findDiskShortage(view: ClusterView, disk: LocalDiskSpace | undefined): string | undefined {
+  if (!isDiskOfCluster(disk, view)) return undefined;
+  const copyBytes = estimateCopyBytes(view.members.filter(isVoter));
+  // A small copy exists only briefly, so etcd writes little meanwhile.
+  const neededBytes = copyBytes + Math.min(copyBytes, disk.reserveBytes);
+  if (neededBytes <= disk.freeBytes) return undefined;
+  const label = view.members.find(({ id }) => id === disk.owner?.memberId)?.label ?? 'this host';
+  const missing = formatBytes((neededBytes - disk.freeBytes) * roundingMargin);
+  const others = view.quorum.voters > 1 ? ', and check the other members with df' : '';
+  return `a defragmentation needs ${formatBytes(neededBytes)} of disk space (a copy of ${formatBytes(copyBytes)} and a reserve), but ${label} has only ${formatBytes(disk.freeBytes)} free: add at least ${missing}${others}`;
 }
+
+/** etcd copies the data in use to a file next to the database. Returns 0 if no member reports its size. */
+export const estimateCopyBytes = (members: readonly MemberView[]): number =>
+  Math.max(0, ...members.map(({ readings }) => readings.dbInUseBytes.value ?? readings.dbSizeBytes.value ?? 0));
 
 export function formatDbSizes(sizeBytes: number | undefined, inUseBytes: number | undefined): string {
   const inUse = inUseBytes === undefined ? '' : `, ${formatBytes(inUseBytes)} in use`;

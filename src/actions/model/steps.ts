@@ -229,10 +229,6 @@ const snapshot: StepDefinition<SnapshotStep> = {
   name: ({ member }) => `the snapshot of ${member.label}`,
   describe: ({ member, file, bytes }) =>
     `write a snapshot of ${member.label}${bytes === undefined ? '' : ` (${formatBytes(bytes)})`} to ${file ?? 'standard output'}`,
-  check: ({ member }, { members }) => {
-    const current = members.find(({ id }) => id === member.id);
-    return current === undefined || current.access === 'down' ? blocked(`${member.label} is unreachable`) : passed;
-  },
 };
 
 const definitions: { readonly [Kind in PlanStep['kind']]: StepDefinition<Extract<PlanStep, { kind: Kind }>> } = {

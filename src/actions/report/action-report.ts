@@ -125,6 +125,7 @@ export function formatActionJson(report: ActionReport): PrintableText {
 const toStepJson = (step: PlanStep) => ({
   kind: step.kind,
   member: 'member' in step ? step.member.label : null,
+  ...(step.kind === 'snapshot' && { file: step.file ?? null }),
   text: describePlanStep(step),
 });
 

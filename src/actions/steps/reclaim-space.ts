@@ -1,5 +1,4 @@
 import { isDenied, withRootHint } from '../../collector/transport/grpc/rpc-errors.ts';
-import { toDataLocation } from '../../collector/wal/local-connection.ts';
 import { countEntriesBehind, explainIneligibility, isCaughtUp } from '../../model/maintenance/voter-problems.ts';
 import { listOutOfReach } from '../../model/view/members/members.ts';
 import { isVoter } from '../../model/view/quorum.ts';
@@ -16,11 +15,11 @@ import {
   StepStoppedError,
   toProgress,
 } from '../action-context.ts';
-import { checkFreeSpace } from '../disk-space.ts';
+import { readLocalDisk } from '../disk-space.ts';
 import { adviseDefragCleanup } from '../model/defrag.ts';
 import type { ActionEvent } from '../model/outcome.ts';
 import type { CompactStep, DefragmentStep, NamedMember } from '../model/plan.ts';
-import { explainStillFull } from '../model/space.ts';
+import { explainStillFull, findDiskShortage } from '../model/space.ts';
 
 /**
  * Calls every voter. The first call compacts the cluster, but each member responds only once it has freed the old
@@ -113,7 +112,7 @@ export const runDefragmentStep: RunStep<DefragmentStep> = async function* (step,
   const { client, writer, view, options, deadlineMs, cancelled } = context;
   const { id, label } = step.member;
   const readSize = async () => (await client(id).status(deadlineMs)).status.dbSizeBytes;
-  await assertFreeSpace(step, context);
+  await assertDiskSpace(step, context);
   const before = await readSize();
   const started = performance.now();
   // The call ignores cancellation, because etcd would continue anyway.
@@ -138,13 +137,21 @@ export const runDefragmentStep: RunStep<DefragmentStep> = async function* (step,
   return { text, seconds, bytes: { before, after }, stopReason, isInterrupted: cancelled.aborted };
 };
 
-/** etcd copies the data in use next to the database. Free space is only known for the local member. */
-async function assertFreeSpace({ member }: DefragmentStep, { view, connection }: StepContext): Promise<void> {
-  const etcd = toDataLocation(connection);
-  if (etcd === undefined || view.writes?.memberId !== member.id) return;
-  const inUse = view.members.find(({ id }) => id === member.id)?.readings.dbInUseBytes.value ?? 0;
-  const problem = await checkFreeSpace(etcd.dataDir, inUse, etcd, 'the copy of the data');
-  if (problem !== undefined) throw new Error(problem);
+/** etcd counts compacted pages as free only a few commits later, and a full database commits nothing by itself. */
+const maxSettlingCommits = 4;
+
+async function assertDiskSpace({ member }: DefragmentStep, context: StepContext): Promise<void> {
+  const { view, connection, outcomes, writer, refresh, deadlineMs } = context;
+  const disk = await readLocalDisk(connection);
+  let shortage = findDiskShortage(view, disk);
+  const commits = outcomes.some(({ step }) => step.kind === 'compact') ? maxSettlingCommits : 0;
+  for (let count = 0; count < commits && shortage !== undefined; count += 1) {
+    await writer(member.id)
+      .commitNoop(deadlineMs)
+      .catch(() => undefined);
+    shortage = findDiskShortage(await refresh(), disk);
+  }
+  if (shortage !== undefined) throw new StepStoppedError(shortage);
 }
 
 async function* waitForCatchUp({ member }: DefragmentStep, { refresh }: StepContext) {

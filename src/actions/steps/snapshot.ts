@@ -1,12 +1,17 @@
 import { toDataLocation } from '../../collector/wal/local-connection.ts';
+import { isPresent } from '../../model/core/step.ts';
 import { waitAtMost } from '../../system/deadline.ts';
+import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
 import { formatBytes, formatRatio, formatSeconds } from '../../util/format.ts';
+import { formatRfc3339 } from '../../util/time.ts';
 import { type RunStep, type StepContext, toProgress } from '../action-context.ts';
 import type { SnapshotStep } from '../model/plan.ts';
 import { type SavedSnapshot, type SaveOptions, saveSnapshot, sendSnapshot } from '../snapshot-transfer.ts';
+import { chooseSource } from './snapshot-source.ts';
 
-export const runSnapshotStep: RunStep<SnapshotStep> = async function* (step, context) {
-  const { member } = step;
+export const runSnapshotStep: RunStep<SnapshotStep> = async function* (planned, context) {
+  const { member, doubt, dissent } = yield* chooseSource([planned.member, ...planned.fallbacks], context);
+  const step = { ...planned, member, ...(doubt !== undefined && (await avoidReplacing(planned))) };
   const destination = step.file ?? 'standard output';
   let progress = `requesting it from ${member.label}`;
   const warnings: string[] = [];
@@ -22,8 +27,20 @@ export const runSnapshotStep: RunStep<SnapshotStep> = async function* (step, con
   const upTo = revision === undefined ? '' : `, up to revision ${revision}`;
   const subject = step.file === undefined ? 'standard output received' : `${step.file} is`;
   const saved = `${subject} a snapshot of ${member.label}: ${formatBytes(bytes)}${upTo}, in ${formatSeconds(seconds)}; sha256 ${sha256}`;
-  return { text: [saved, ...warnings].join('; '), seconds };
+  const remarks = [
+    doubt && `it could not be confirmed, because ${doubt}`,
+    step.file !== planned.file && `${planned.file} was not replaced`,
+    dissent,
+  ].filter(isPresent);
+  return { step, text: [saved, ...remarks, ...warnings].join('; '), seconds, isUnconfirmed: doubt !== undefined };
 };
+
+/** The existing file can be newer or more correct than an unconfirmed copy, so that copy gets a name of its own. */
+async function avoidReplacing({ file, overwrite }: SnapshotStep): Promise<Pick<SnapshotStep, 'file' | 'overwrite'>> {
+  const exists = file !== undefined && overwrite && (await guardedFs.stat(file).catch(() => undefined)) !== undefined;
+  const time = formatRfc3339(Date.now()).replaceAll(/[-:]/g, '');
+  return { file: exists ? `${file}.unconfirmed-${time}` : file, overwrite: false };
+}
 
 function transferSnapshot(
   { member, file, overwrite }: SnapshotStep,

@@ -17,7 +17,7 @@ const exitCodes: NonNullable<HelpSections['exitCodes']> = [
   ['0', 'done, or nothing to do'],
   ['1', 'refused, failed or not confirmed'],
   ['2', 'invalid usage or configuration'],
-  ['3', 'all members are unreachable, or the member list, the alarms or the lock cannot be read'],
+  ['3', 'unknown: a member, the alarms or the lock is out of reach, or a saved snapshot could not be confirmed'],
   ['130', 'interrupted by Ctrl-C (143 for SIGTERM, 129 for a closed terminal)'],
 ];
 
@@ -138,7 +138,7 @@ export function createSnapshotCommand(): Command {
     .description('save a snapshot of the database')
     .usage('[options] [save] <file>')
     .argument('<file>', 'the file to write, or - for standard output')
-    .option('--replace', 'replace an existing file once the new snapshot is verified');
+    .option('--replace', 'replace an existing file once the new snapshot is confirmed');
   // The optional word `save` makes the file the second operand.
   command.allowExcessArguments().hook('preAction', skipSaveWord);
   return configureAction(command, async () => (await load()).runSnapshot, {
@@ -151,8 +151,9 @@ export function createSnapshotCommand(): Command {
     ],
     notes: [
       'A snapshot changes nothing in etcd, so there is no confirmation. The file gets its final name only after its checksum is verified.',
+      'The source must serve a linearizable read, and have the same hash as a majority of the voters. Otherwise the snapshot is still saved, and the exit code is 3. If the file exists, that snapshot is saved as FILE.unconfirmed-TIME.',
       'To verify a snapshot, use etcdoc inspect FILE. To restore one, use etcdoc rescue quorum --from FILE.',
-      'With -, all text goes to stderr, including that of -o json. The snapshot is complete only if the exit code is 0.',
+      'With -, all text goes to stderr, including that of -o json. Only exit code 0 means that the snapshot is complete and confirmed.',
     ],
   });
 }
@@ -201,20 +202,20 @@ const ignoredFlags = [
 
 export function createDefragCommand(): Command {
   const command = new Command('defrag')
-    .description('compact all history, then defragment to free disk space')
+    .description('defragment the database to free disk space')
     .version(version, '--version', 'print the version');
   addHelp(addDefragFlags(addActionFlags(command)), {
     examples: [
-      ['Compact all history, then defragment all members', 'etcdoc defrag --cluster'],
-      ['Keep the history, and only defragment', 'etcdoc defrag --cluster --compaction=false'],
+      ['Defragment all members', 'etcdoc defrag --cluster'],
+      ['Delete all older revisions first', 'etcdoc defrag --cluster --compaction'],
       [
-        'Compact, then defragment only members that use over 80% of their quota',
+        'Defragment only members that use over 80% of their quota',
         "etcdoc defrag --cluster --defrag-rule 'dbQuotaUsage > 0.8'",
       ],
     ],
     notes: [
       'Members are defragmented one at a time, the leader last, and each must catch up before the next starts. Nothing starts while a voter is missing. The health, id, leader, revision, term, index and size of each member are printed before and after.',
-      'On a terminal, defrag shows its plan and asks. Elsewhere it compacts and defragments without asking, so that a CronJob can use it. It accepts the flags of etcdctl defrag and etcd-defrag, and the ETCD_DEFRAG_* variables.',
+      'On a terminal, defrag shows its plan and asks. Elsewhere it runs at once, like etcdctl defrag. It accepts the flags of etcdctl defrag and etcd-defrag, and the ETCD_DEFRAG_* variables.',
     ],
     exitCodes,
   });

@@ -36,11 +36,7 @@ const definitions = {
     help: 'defragment only members that match, such as "dbQuotaUsage > 0.8 || dbSizeFree > 200*1024*1024"; other variables: dbSize, dbSizeInUse, dbQuota',
     default: '',
   },
-  compaction: {
-    flag: '--compaction [bool]',
-    help: 'compact all history first; --compaction=false keeps it (DEFAULT)',
-    ...on,
-  },
+  compaction: { flag: '--compaction [bool]', help: 'compact first, which deletes all older revisions', ...off },
   moveLeader: {
     flag: '--move-leader [bool]',
     help: 'move the leader before defragmenting it, so that leases keep being renewed',
@@ -48,7 +44,7 @@ const definitions = {
   },
   continueOnError: {
     flag: '--continue-on-error [bool]',
-    help: 'continue after skipping a member, for example for lack of disk space; a missing voter or a failed defragmentation always stops the run (DEFAULT)',
+    help: 'continue with the next member after an error; a missing voter, a lack of disk space or a failed defragmentation always stops the run (DEFAULT)',
     ...on,
   },
   waitBetweenDefrags: {

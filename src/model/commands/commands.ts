@@ -210,7 +210,6 @@ export function createCommands(
     return { ...etcdoc(args, remark), action, byHand };
   }
 
-  const buildManualCleanup = () => [...buildManualCompact(), ...buildManualDefrag()];
   const buildManualDisarm = () => [
     addRemark(buildMemberCommand(contact, 'alarm disarm'), 'disarms all alarms, so check that no other is active'),
   ];
@@ -227,9 +226,13 @@ export function createCommands(
     etcdoc,
     etcdctl: buildMemberCommand,
     rescue: (remark) =>
-      toAction('rescue nospace', { id: 'rescue' }, remark, [...buildManualCleanup(), ...buildManualDisarm()]),
+      toAction('rescue nospace', { id: 'rescue' }, remark, [
+        ...buildManualCompact(),
+        ...buildManualDefrag(),
+        ...buildManualDisarm(),
+      ]),
     disarm: (remark) => toAction('disarm', { id: 'disarm' }, remark, buildManualDisarm()),
-    defrag: (remark) => toAction('defrag --cluster', { id: 'defrag' }, remark, buildManualCleanup()),
+    defrag: (remark) => toAction('defrag --cluster', { id: 'defrag' }, remark, buildManualDefrag()),
     compact: (remark) => toAction('compact', { id: 'compact' }, remark, buildManualCompact()),
     moveLeader: (to, remark) => {
       const byHand = [buildMemberCommand(contact, 'move-leader', to.id)];

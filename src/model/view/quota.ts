@@ -83,6 +83,24 @@ export function isFilledByKeys(member: MemberView, view: Revisions, keyspace: Ke
   return !isRuledOut && hasFailedRescue(view);
 }
 
+type Contents = { readonly inUseBytes: number; readonly keys: number; readonly keyspace: KeyspaceSample | undefined };
+
+/** Returns the evidence that old revisions take most of the bytes in use, or undefined if there is none. */
+export function describeLargeHistory(view: Revisions, { inUseBytes, keys, keyspace }: Contents): string | undefined {
+  const limitBytes = mostlyOtherRatio * inUseBytes;
+  const inUse = `the ${formatBytes(inUseBytes)} in use`;
+  if (keyspace !== undefined) {
+    const storedBytes = estimateStoredBytes(keyspace);
+    if (storedBytes >= limitBytes) return undefined;
+    if (keyspace.totalBytes !== undefined && storedBytes + keyspace.secrets * maxSecretBytes < limitBytes)
+      return `the sampled keys take about ${formatBytes(storedBytes)} of ${inUse}`;
+  }
+  if (keys * maxRevisionBytes < limitBytes) return `${plural(keys, '# key')} cannot account for ${inUse}`;
+  // Only the metrics show the compacted revision.
+  const retained = Number(view.revision) - (view.compactRevision ?? (wasNeverCompacted(view) ? 0 : Number.NaN));
+  return retained > 2 * keys ? `etcd keeps ${plural(retained, '# revision')} for ${plural(keys, '# key')}` : undefined;
+}
+
 /** bbolt fills its pages to 90% with whole entries. It puts at least two into a page, and adds pages to fit them. */
 const page = { bytes: 4096, fill: 0.9, bytesPerEntry: 60 };
 

@@ -12,7 +12,7 @@ import { pickProcedure } from './procedures/procedures.ts';
 import { createFenceStage } from './service-steps.ts';
 import {
   buildEtcdocCommand,
-  buildSnapshotCommand,
+  buildSnapshotCommands,
   createHashStage,
   createUnforceStage,
   isMemberRunning,
@@ -64,8 +64,10 @@ function listRemovalStages(
     snapshot?.isRestorable === true &&
     snapshot.ageSeconds < maxSnapshotAgeSeconds &&
     snapshot.members.some(({ id }) => id === member.id);
+  // With two voters, no majority keeps `snapshot` from taking the member that is being replaced.
+  const pinned = member.sample.status !== undefined && evidence.view.quorum.voters < 3 ? via : undefined;
   const save = renderStep({
-    commands: [buildSnapshotCommand(evidence, sh`${snapshotPath} --replace`, member.sample.status && via)],
+    commands: buildSnapshotCommands(evidence, sh`${snapshotPath}`, pinned),
     effect: 'This writes one file. The cluster does not change.',
     undo: 'Delete the file.',
   });

@@ -14,13 +14,13 @@ import { revisionBump } from './procedures/etcd-tools.ts';
 import { createFenceStage } from './service-steps.ts';
 import {
   buildEtcdocCommand,
-  buildSnapshotCommand,
+  buildSnapshotCommands,
   isMemberRunning,
   sharesPeerUrl,
   toRescueTarget,
 } from './shared-steps.ts';
 import { requireOtherOwner } from './steps/preconditions.ts';
-import { sh } from './steps/shell.ts';
+import { chainCommands, sh } from './steps/shell.ts';
 import type { RescueTarget } from './steps/step-record.ts';
 
 /** How far the rebuilt cluster has moved on from the data that it was restored from. */
@@ -84,7 +84,7 @@ export function questionRestore(evidence: FileEvidence): RescueGuide | undefined
 
   const path = `${getRescuePaths(host.dataDir).givenUpPrefix}${newer.revision}.db`;
   const keep = newer.member
-    ? buildSnapshotCommand(evidence, sh`${path}`, newer.member)
+    ? chainCommands(...buildSnapshotCommands(evidence, sh`${path}`, newer.member))
     : buildEtcdocCommand(evidence, 'rescue quorum');
   const lost = newer.isOldCluster ? `${formatRevisions(newer.revision - progress.restored)} of` : 'all writes of';
   const guide = stopRescue(

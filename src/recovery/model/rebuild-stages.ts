@@ -7,7 +7,7 @@ import { revisionBump } from './procedures/etcd-tools.ts';
 import type { RebuildContext } from './procedures/procedure.ts';
 import { pickProcedure } from './procedures/procedures.ts';
 import { createArchiveStep, createFenceStage } from './service-steps.ts';
-import { buildSnapshotCommand, requireNoOtherHistory, requireSamePlan } from './shared-steps.ts';
+import { buildSnapshotCommands, requireNoOtherHistory, requireSamePlan } from './shared-steps.ts';
 import type { DataSource } from './sources.ts';
 import { measureSteps } from './space.ts';
 import { requireOwner, requireOwnerOrNoData, requirePath, requireStopped } from './steps/preconditions.ts';
@@ -93,8 +93,8 @@ function createSnapshotStage(
     host: self,
     paths: host,
     requires: [requireSameData(context), requireWorkSpace(context, measureSteps(evidence.files, source).snapshotBytes)],
-    commands: [createWorkDir(host), buildSnapshotCommand(evidence, `${toShellPaths(host).snapshot} --replace`, pinned)],
-    effect: `This writes ${getRescuePaths(host.dataDir).snapshot}. The cluster does not change.`,
+    commands: [createWorkDir(host), ...buildSnapshotCommands(evidence, toShellPaths(host).snapshot, pinned)],
+    effect: `This writes ${getRescuePaths(host.dataDir).snapshot}, which is unconfirmed without quorum. The cluster does not change.`,
     undo: undoRebuild,
   });
   return createStage('snapshot', `Save a snapshot of ${self.label}`, [step]);

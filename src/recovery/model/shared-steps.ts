@@ -133,10 +133,17 @@ export const toUnpolledSample = (member: Partial<MemberSample>): MemberSample =>
   ...member,
 });
 
-/** `args` are the file and its flags. `only` pins the member, where another one could be behind or corrupt. */
-export function buildSnapshotCommand(evidence: RescueEvidence, args: string, only: RescueTarget | undefined): string {
-  if (only === undefined) return buildEtcdocCommand(evidence, `snapshot ${args}`);
-  return buildEtcdocCommandVia(evidence, `snapshot ${args} --no-expand`, only);
+/**
+ * Saves a snapshot at `path`, a shell word. Without quorum, `snapshot` exits with 3 and replaces no file, so the
+ * commands accept that code and rename the result. `only` pins the member whose data is wanted, whether or not others agree.
+ */
+export function buildSnapshotCommands(evidence: RescueEvidence, path: string, only: RescueTarget | undefined) {
+  const part = `${path}.part`;
+  const save =
+    only === undefined
+      ? buildEtcdocCommand(evidence, `snapshot ${part}`)
+      : buildEtcdocCommandVia(evidence, `snapshot ${part} --no-expand`, only);
+  return [`rm -f ${part}`, `{ ${save} || [ $? = 3 ]; }`, `mv -bT ${part} ${path}`] as const;
 }
 
 /** The comparison counts only once the cluster has all of its members. */

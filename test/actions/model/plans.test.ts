@@ -21,7 +21,6 @@ const learner = makeMemberView('m4', {
   sample: { ...makeMemberView('m4').sample, learner: true, status: undefined },
 });
 const healthy = makeClusterView([leader, follower, other]);
-const noWrites = { writesPerSecond: 0, deletesPerSecond: 0, bytesPerSecond: 0 };
 const parseRule = (text: string) => parseDefragRule(text) as DefragRule;
 
 const defaultRequest: DefragRequest = { compaction: true, moveLeader: true, isWholeCluster: true };
@@ -107,30 +106,31 @@ describe('a defragmentation', () => {
     expect(buildDefragPlan(old).cautions.slice(0, 3)).toEqual([
       'm1, m2 and m3 run 3.5.16: a snapshot received during defragmentation can corrupt the member (rare).',
       'm1, m2 and m3 run 3.5.16: a member that runs out of disk space during defragmentation crashes on the next write.',
-      'm1, m2 and m3 need disk space for a copy of the data, 300M at most. Check df first.',
+      'm1, m2 and m3 need disk space for a copy of the data, 300M at most. No disk is visible from here, so check df first.',
     ]);
     const patched = makeClusterView([leader, follower, other].map((member) => ({ ...member, version: '3.6.17' })));
     expect(buildDefragPlan(patched).cautions[0]).toMatch(/^m1, m2 and m3 need disk space /);
   });
 
-  test("checks the local member's disk", () => {
-    const writes = { memberId: follower.id, seconds: 0, writers: [], others: noWrites, total: noWrites };
-    const here = makeClusterView([leader, follower, other], { writes });
-    const plan = (freeMebi: number, members?: DefragRequest['members'], compaction = false) =>
-      planDefragmentation(here, { ...defaultRequest, members, compaction }, { freeBytes: freeMebi * MiB });
-    const missing =
-      'm2 lacks disk space for defragmentation: the copy of its data needs 300M, but only 100M is available';
-    expect(plan(400)).toMatchObject({ cautions: expect.arrayContaining([expect.stringMatching(/^m1 and m3 need /)]) });
-    expect(plan(100)).toMatchObject({ cautions: expect.arrayContaining([`${missing}. Free disk space first.`]) });
-    const alone = { ids: [follower.id], problems: [] };
-    expect(plan(100, alone)).toEqual({ kind: 'refused', reason: missing, advice: 'free disk space first' });
-    expect(plan(100, alone, true)).toMatchObject({
-      cautions: expect.arrayContaining([
-        `${missing}. Free disk space first, unless the compaction makes the copy small enough.`,
-      ]),
+  test('the local disk stands for those of all members', () => {
+    const owner = { memberId: follower.id, clusterId: healthy.clusterId ?? '' };
+    const plan = (freeMebi: number, request: Partial<DefragRequest> = {}, diskOwner = owner) =>
+      planDefragmentation(
+        healthy,
+        { ...defaultRequest, compaction: false, ...request },
+        { freeBytes: freeMebi * MiB, reserveBytes: 256 * MiB, owner: diskOwner },
+      );
+    const reason =
+      'a defragmentation needs 556M of disk space (a copy of 300M and a reserve), but m2 has only 100M free: add at least 479M, and check the other members with df';
+    expect(plan(100)).toEqual({ kind: 'refused', reason });
+    expect(plan(100, { members: { ids: [other.id], problems: [] } })).toEqual({ kind: 'refused', reason });
+    expect(plan(100, { compaction: true })).toMatchObject({
+      cautions: expect.arrayContaining([expect.stringContaining(reason)]),
     });
-    expect(plan(400, alone)).not.toMatchObject({
-      cautions: expect.arrayContaining([expect.stringContaining('room on disk')]),
+    expect(JSON.stringify(plan(100 + 479))).not.toContain('disk space');
+    expect(plan(100, { condition: { rule: parseRule('dbSize > 999*1024*1024') } })).toHaveProperty('steps');
+    expect(plan(100, {}, { ...owner, clusterId: 'another' })).toMatchObject({
+      cautions: expect.arrayContaining([expect.stringContaining('No disk is visible from here')]),
     });
   });
 

@@ -7,7 +7,8 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startCluster } from '../../../lab/cluster/cluster.ts';
 import type { LabCluster } from '../../../lab/cluster/lab-cluster.ts';
 import { waitForLeader } from '../../../lab/cluster/leadership.ts';
-import { kill9 } from '../../../lab/inject/signals.ts';
+import { kill9, restart, terminate } from '../../../lab/inject/signals.ts';
+import { eventually } from '../../../lab/wait.ts';
 import { createClusterRunner } from '../cluster-runner.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-snapshot-'));
@@ -56,14 +57,47 @@ test('rejects an existing file or missing directory before contacting etcd, even
   rmSync(file);
 });
 
-test('a snapshot works without a quorum', async () => {
+test('a snapshot of an idle cluster is confirmed right after a compaction', async () => {
+  await cluster.members[0]?.api.put('key', 'value');
+  expect((await program.run(['compact', '--yes'])).code).toBe(0);
+  const { code, stdout } = await program.run(['snapshot', join(directory, 'one.db'), '--replace']);
+  expect(code, stdout).toBe(0);
+});
+
+test('a snapshot avoids the member whose data differs from that of the majority', async () => {
+  const file = join(directory, 'majority.db');
+  await cluster.members[0]?.api.put('balance', 'value-good');
+  const preferred = JSON.parse((await program.run(['snapshot', file, '--dry-run', '-o', 'json'])).stdout).plan[0]
+    .member;
+  const damaged = cluster.members.find(({ name }) => name === preferred) ?? expect.fail('the plan names a member');
+  await terminate(damaged);
+  const database = join(damaged.dataDir, 'member/snap/db');
+  writeFileSync(database, readFileSync(database, 'latin1').replaceAll('value-good', 'value-evil'), 'latin1');
+  await restart(cluster, damaged);
+  await eventually(async () => (await program.run(['diagnose', 'hashkv'])).code === 1);
+  const { code, stdout } = await program.run(['snapshot', file, '-o', 'json']);
+  expect(code, stdout).toBe(0);
+  expect(JSON.parse(stdout).steps[0].member).not.toBe(damaged.name);
+  expect(readFileSync(file, 'latin1')).toContain('value-good');
+  expect(JSON.parse(stdout).summary).toContain(`${damaged.name} holds different data`);
+});
+
+test('without quorum, a snapshot is saved, replaces no file and exits with 3', async () => {
   const [first, second, third] = cluster.members;
   if (!first || !second || !third) throw new Error('there are three members');
   await kill9(first);
   await kill9(second);
   const file = join(directory, 'last.db');
-  const { code, stdout } = await program.run(['snapshot', file, '--endpoints', third.clientUrl]);
-  expect(code, stdout).toBe(0);
-  expect(stdout).toContain('It is possibly not the latest state');
-  expect(existsSync(file)).toBe(true);
+  const save = () => program.run(['snapshot', file, '--replace', '--endpoints', third.clientUrl, '-o', 'json']);
+  const created = await save();
+  expect(JSON.parse(created.stdout)).toMatchObject({ result: 'unknown', exitCode: 3, steps: [{ file }] });
+  expect(statSync(file).size).toBeGreaterThan(0);
+
+  writeFileSync(file, 'a newer backup');
+  const { code, stdout } = await save();
+  expect(code, stdout).toBe(3);
+  expect(readFileSync(file, 'utf8')).toBe('a newer backup');
+  const saved = JSON.parse(stdout).steps[0].file;
+  expect(saved).toMatch(/last\.db\.unconfirmed-\d{8}T\d{6}Z$/);
+  expect(existsSync(saved)).toBe(true);
 });

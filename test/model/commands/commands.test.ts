@@ -89,10 +89,9 @@ describe('manual steps', () => {
   const listDefragSteps = (...given: Parameters<typeof createCommands>) =>
     listManualSteps(createCommands(...given).defrag('why'));
 
-  test('the leader is defragmented last, after one compaction', () => {
+  test('the leader is defragmented last, and nothing is compacted', () => {
     const long = 'ETCDCTL_COMMAND_TIMEOUT=10m';
     expect(listDefragSteps(undefined, {}, voterView)).toEqual([
-      `ETCDCTL_ENDPOINTS=https://10.0.0.12:2379 ${long} etcdctl compaction --physical 5001`,
       `ETCDCTL_ENDPOINTS=https://10.0.0.11:2379,https://10.0.0.13:2379,https://10.0.0.12:2379 ${long} etcdctl defrag`,
     ]);
     expect(listDefragSteps('talos', {}, voterView)).toEqual([

@@ -47,9 +47,9 @@ test.each<[string, string, ...Parameters<typeof planMember>]>([
   ['the URL is a loopback address', 'refused', { c: 'gone' }, {}, ['c', 'https://127.0.0.1:2380']],
 ])('%s: %s', (_, expected, ...input) => expect(getNextStage(planMember(...input))).toBe(expected));
 
-test('the snapshot never comes from the diverged member', () => {
+test('the snapshot comes from the majority, and the step accepts an unconfirmed one', () => {
   const [snapshot] = listPendingCommands(planMember({}, withHashes({ a: 1, b: 1, c: 2 })));
-  expect(snapshot).toMatch(/--no-expand --endpoints=https:\/\/a:2379$/);
+  expect(snapshot).toContain('{ etcdoc snapshot /srv/before.db.part || [ $? = 3 ]; }');
 });
 
 test('a member that cannot be queried gets a next step', () => {

@@ -123,8 +123,6 @@ async function planAndRun(context: RunContext): Promise<RunOutcome> {
   if (flags.output === 'json' && flags.yes !== true && plan.confirm !== undefined && canPrompt())
     process.stderr.write(formatPlan(plan));
   const skipsPrompt = command.runsUnattended && !isAttended();
-  if (skipsPrompt && flags.yes !== true)
-    await output.writeText(formatRunLine('note', describeUnattendedRun(plan), output.getTimestamp()));
   const subject = { command: command.action, isPlanShown: flags.output === 'text' };
   const prompt = skipsPrompt ? async () => true : createTerminalPrompt(subject, flags.yes === true, cancelled);
   const run = await prepared.confirm(prompt).catch(failBeforeRun);
@@ -136,12 +134,6 @@ async function planAndRun(context: RunContext): Promise<RunOutcome> {
   const result = await printEvents(run(cancelled), plan, context).finally(output.progress.clear);
   await reportMembers('after', context);
   return { status: result.status, planned: plan, result };
-}
-
-function describeUnattendedRun({ action, steps }: ActionPlan): string {
-  const text = `there is no terminal, so ${action} runs without asking`;
-  if (!steps.some(({ kind }) => kind === 'compact')) return text;
-  return `${text}, and compacts all history first (--compaction=false keeps it)`;
 }
 
 async function printEvents(

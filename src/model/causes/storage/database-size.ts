@@ -3,7 +3,7 @@ import { quoteShellArg } from '../../../util/strings.ts';
 import { listChecksTagged } from '../../checks/checks.ts';
 import type { CheckId } from '../../core/check-id.ts';
 import { hasNoQuota } from '../../core/reading.ts';
-import { disruptive, prefixStep, type Step } from '../../core/step.ts';
+import { type CommandStep, disruptive, prefixStep, type Step } from '../../core/step.ts';
 import { getDataGrowth, maxImminentSeconds } from '../../metrics/growth.ts';
 import { formatAlarm, isAlarmActive, listAlarmsExceptNospace } from '../../view/alarms.ts';
 import { canBeDefragmenting, describeDefragDuration } from '../../view/defrag-estimate.ts';
@@ -177,14 +177,11 @@ function adviseNearQuota(context: CauseContext, member: MemberView, isUrgent: bo
   const { commands, view, moment } = context;
   const reason = findFillReason(context, member);
   const overrideSteps = adviseWithVotersDown(context, isUrgent);
-  // Without the API, the alarm state is unknown. If the alarm is not active yet, the next write raises it.
-  const reclaim =
-    (member.readings.quotaUsedRatio.value ?? 0) >= 1
-      ? commands.rescue('frees space and disarms the alarm')
-      : commands.defrag('one member at a time, the leader last');
+  const reclaim = adviseReclaim(context, member);
   const isLive = isUrgent && !overrideSteps && isFilledByKeys(member, view, moment.sample.diagnostics?.keyspace);
   if (isLive) {
-    const wayOut = adviseWayOut(context, member, [prefixStep('only after the deletion, run', reclaim, ', ')]);
+    const [first, ...rest] = reclaim;
+    const wayOut = adviseWayOut(context, member, [prefixStep('only after the deletion, run', first, ', '), ...rest]);
     return [
       'Limit the client that adds the keys, if the database is still growing',
       ...wayOut,
@@ -195,10 +192,18 @@ function adviseNearQuota(context: CauseContext, member: MemberView, isUrgent: bo
   const raise = 'Raise --quota-backend-bytes only if you need the data (8 GiB is the recommended maximum)';
   return [
     ...(reason ? [] : [limitAndDelete, commands.keyspace(), ...adviseObjectQuota(context)]),
-    ...(overrideSteps ?? [reclaim]),
+    ...(overrideSteps ?? reclaim),
     reason?.step,
     ...(larger ? adviseSetting(view.members, toQuotaGoal(larger), () => commands.locateFlags(raise)).map(detail) : []),
   ];
+}
+
+/** A defragmentation frees only unused pages. Old revisions and deleted keys need a compaction first. */
+function adviseReclaim({ commands }: CauseContext, member: MemberView): readonly [CommandStep, ...CommandStep[]] {
+  // Without the API, the alarm state is unknown. If the alarm is not active yet, the next write raises it.
+  if ((member.readings.quotaUsedRatio.value ?? 0) >= 1) return [commands.rescue('frees space and disarms the alarm')];
+  const defrag = commands.defrag('one member at a time, the leader last');
+  return isMostlyFree(member) ? [defrag] : [commands.compact('deletes all older revisions'), defrag];
 }
 
 export const noCompaction: CauseDefinition = {
