@@ -7,8 +7,10 @@ import {
   type ScalarEvent,
   YAMLException,
 } from 'js-yaml';
+import { findAliasOverLimit } from '../../system/input/yaml.ts';
 import { UsageError } from '../../text/errors.ts';
 import { findSecrets, noteSecrets } from '../../text/secrets.ts';
+import { aliasLimitReason } from '../../util/yaml-limit.ts';
 
 /** A YAML value whose scalars are all still strings. */
 export type YamlNode =
@@ -37,7 +39,11 @@ export function parseYamlTree(text: string, file: string): YamlNode | undefined 
   const fail = (line: number, problem: string, hint: string): never => {
     throw new UsageError(`${file} line ${line}`, problem, hint);
   };
-  const events = readEvents(text, fail).values();
+  const parsed = readEvents(text, fail);
+  const aliasOffset = findAliasOverLimit(text, parsed);
+  if (aliasOffset !== undefined)
+    fail(text.slice(0, aliasOffset).split('\n').length, aliasLimitReason, 'use fewer aliases');
+  const events = parsed.values();
   const anchors = new Map<string, YamlNode>();
   let [scanned, line] = [0, 1];
   const sliceSource = (start: number, end: number) => (start < 0 ? undefined : text.slice(start, end));

@@ -2,13 +2,15 @@ import { dirname, resolve } from 'node:path';
 // The package's entry point would also load the generated clients of every API group.
 import { KubeConfig } from '@kubernetes/client-node/dist/config.js';
 import type { Cluster, User } from '@kubernetes/client-node/dist/config_types.js';
-import { load, YAMLException } from 'js-yaml';
+import { YAMLException } from 'js-yaml';
 import { describeFileError } from '../../system/input/input-error.ts';
 import { readSmallText } from '../../system/input/text.ts';
+import { loadYamlDocuments } from '../../system/input/yaml.ts';
 import { pathExists } from '../../system/regular-file.ts';
 import { findSecrets, noteSecrets, redactSecrets } from '../../text/secrets.ts';
 import { getNested, isRecord } from '../../util/json.ts';
 import { joinFirstFew } from '../../util/strings.ts';
+import { aliasLimitReason } from '../../util/yaml-limit.ts';
 import { toYamlList } from '../discovery/yaml-values.ts';
 import type { KubernetesAccess } from '../transport/connection.ts';
 import { EtcdError } from '../transport/etcd-error.ts';
@@ -80,13 +82,13 @@ function noteMisplacedSecret(key: string, value: unknown): unknown {
 
 function parseYaml(path: string): unknown {
   try {
-    const text = readSmallText(path);
-    // kubectl accepts empty files and duplicate keys.
-    return /^[^\S\n]*[^#\s]/m.test(text) ? load(text, { json: true, maxAliases: 100 }) : {};
+    // kubectl accepts empty files and duplicate keys, and reads only the first document.
+    return loadYamlDocuments(readSmallText(path), { json: true })[0] ?? {};
   } catch (error) {
     if (!(error instanceof YAMLException)) throw createError(`cannot read ${path}: ${describeFileError(error)}`);
     // The parser's message quotes the lines around the error, which can hold a key.
-    throw createError(`${path} has a YAML error${error.mark ? ` on line ${error.mark.line + 1}` : ''}`);
+    const reason = error.reason === aliasLimitReason ? `: ${aliasLimitReason}` : '';
+    throw createError(`${path} has a YAML error${error.mark ? ` on line ${error.mark.line + 1}` : ''}${reason}`);
   }
 }
 

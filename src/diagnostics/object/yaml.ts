@@ -3,13 +3,13 @@ import {
   DEFAULT_SCALAR_STYLE_RULES,
   DUMP_SCHEMA,
   dump,
-  loadAll,
   SCALAR_STYLE,
   type ScalarStyleRule,
   type ScalarTagDefinition,
   type Schema,
   YAMLException,
 } from 'js-yaml';
+import { loadYamlDocuments } from '../../system/input/yaml.ts';
 import { clean } from '../../text/clean.ts';
 import { narrowBigInt } from './values.ts';
 
@@ -30,8 +30,7 @@ export function formatObjectYaml(value: unknown): string {
 /** Returns the non-empty documents; also accepts JSON. Errors give the line number, never its content. */
 export function parseObjectYaml(text: string): readonly unknown[] {
   try {
-    // Aliases can expand a small input to gigabytes.
-    return loadAll(text, { schema: loadSchema, maxAliases: 0, maxDepth: 200 }).filter((document) => document !== null);
+    return loadYamlDocuments(text, { schema: loadSchema, maxDepth: 200 }).filter((document) => document !== null);
   } catch (error) {
     if (!(error instanceof YAMLException)) throw error;
     throw new Error(`invalid YAML on line ${(error.mark?.line ?? 0) + 1}: ${error.reason}`);

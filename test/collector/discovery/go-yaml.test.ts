@@ -42,7 +42,7 @@ test.each([
 test('limits nesting and alias expansion', () => {
   expect(readError(`a: ${'['.repeat(100_000)}`)).toBe('1: nesting is too deep');
   const doubling = Array.from({ length: 40 }, (_, index) => `a: &a${index + 1} [*a${index}, *a${index}]`);
-  expect(readError(['a: &a0 x', ...doubling].join('\n'))).toMatch(/too many aliases/);
+  expect(readError(['a: &a0 x', ...doubling].join('\n'))).toMatch(/aliases expand to more than 2 MiB/);
 });
 
 const syntax = fc.string({

@@ -138,7 +138,7 @@ test.each([
   [makePodYaml('{}', '{creationTimestamp: 2026-02-30T00:00:00Z}'), /^metadata\.creationTimestamp: expected a time/],
   ['{apiVersion: v1, kind: Secret, data: {password: hunter2!}}', /^data\.password: expected base64$/],
   [makePodYaml('{nodeName: "(12 characters, not shown)"}'), /^spec\.nodeName: this value was hidden/],
-  [makePodYaml('{a: &a [1], b: *a}'), /^invalid YAML on line 4/],
+  [makePodYaml('&a {a: *a}'), /^invalid YAML on line 4: aliases expand/],
   ['{apiVersion: v1, kind: List, items: []}', /^it is a list/],
   [`${makePodYaml('{}')}---\n${makePodYaml('{}')}`, /^it has 2 documents/],
   ['name: a', /^it is not a Kubernetes/],

@@ -1,4 +1,5 @@
 import { isRecord } from '../../../util/json.ts';
+import { aliasLimitReason, maxAliasedLength } from '../../../util/yaml-limit.ts';
 import {
   getLinePrefix,
   isAtDocumentEnd,
@@ -50,7 +51,6 @@ type Slot = 'value' | 'item' | 'explicit';
 
 // Any user can start a process that names a config file, so the cost of parsing is bounded.
 const maxDepth = 200;
-const maxAliasedLength = 1 << 21;
 const maxKeyLength = 1024;
 
 const expectedEntry = 'expected "key: value"';
@@ -170,7 +170,7 @@ function parseAlias(parser: Parser): unknown {
   const { value, length } = parser.anchors.get(takePattern(parser, /\*[\w-]*/y)?.slice(1) ?? '') ?? {};
   if (length === undefined) throw new YamlSyntaxError(parser, 'an alias ("*") has no anchor');
   parser.aliasedLength += length;
-  if (parser.aliasedLength > maxAliasedLength) throw new YamlSyntaxError(parser, 'too many aliases');
+  if (parser.aliasedLength > maxAliasedLength) throw new YamlSyntaxError(parser, aliasLimitReason);
   return value;
 }
 
