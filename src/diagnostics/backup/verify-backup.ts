@@ -1,14 +1,13 @@
 import { readMetas } from '../../collector/etcd-files/bolt/meta.ts';
 import { listArchiveNotes, listUnverifiedData, summarizeNames } from '../../inspect/model/archive.ts';
 import { assessInspection } from '../../inspect/model/assess.ts';
-import type { Checksum, DatabaseSummary } from '../../inspect/model/database.ts';
+import { type Checksum, type DatabaseSummary, describeSizeFault } from '../../inspect/model/database.ts';
 import { readSnapshot, type SnapshotResult } from '../../inspect/snapshot/read-snapshot.ts';
 import { formatSnapshotFailure } from '../../inspect/snapshot/snapshot-failure.ts';
 import { readFirstPages } from '../../inspect/walk.ts';
 import { type CommandStep, prefixStep } from '../../model/core/step.ts';
 import { getErrnoCode } from '../../system/errno.ts';
 import { describeFileError } from '../../system/input/input-error.ts';
-import { formatBytes } from '../../util/format.ts';
 import { capitalize } from '../../util/strings.ts';
 import { hourMs } from '../../util/time.ts';
 import type { SnapshotCandidate } from './find-snapshots.ts';
@@ -33,21 +32,21 @@ export type CheckedSnapshot = SnapshotCandidate & SnapshotStatus;
 
 export type NonSnapshot = SnapshotCandidate & { readonly reason: string };
 
-/** Reads the whole snapshot. Checks only for truncation if time runs out. */
+/** Reads the whole snapshot. Checks only its size if time runs out. */
 export async function verifyBackup(
   snapshot: SnapshotCandidate,
   timeoutMs: number,
   cancel: AbortSignal,
   maxMemoryBytes?: number,
 ): Promise<Verification> {
-  if (timeoutMs <= 0) return checkTruncation(snapshot);
+  if (timeoutMs <= 0) return checkSize(snapshot);
   const timeout = new AbortController();
   const timer = setTimeout(() => timeout.abort(), timeoutMs);
   const signal = AbortSignal.any([cancel, timeout.signal]);
   try {
     return assessFile(snapshot.path, await readSnapshot(snapshot.path, { signal, maxMemoryBytes }));
   } catch (error) {
-    if (signal.aborted) return checkTruncation(snapshot);
+    if (signal.aborted) return checkSize(snapshot);
     return { state: 'unread', reason: `not verified: ${describeFileError(error)}`, readError: getErrnoCode(error) };
   } finally {
     clearTimeout(timer);
@@ -63,12 +62,12 @@ export function findRejection(ageMs: number, savedIds: readonly string[], member
   return isForeign ? 'is from another cluster' : undefined;
 }
 
-function checkTruncation({ path, bytes }: SnapshotCandidate): SnapshotStatus {
+function checkSize({ path, bytes }: SnapshotCandidate): SnapshotStatus {
   const [meta] = readMetas(readFirstPages(path) ?? Buffer.alloc(0));
-  const needed = meta === undefined ? 0 : meta.pageCount * meta.pageBytes;
-  return bytes < needed
-    ? { state: 'damaged', reason: `it is truncated: it has ${formatBytes(bytes)} of ${formatBytes(needed)}` }
-    : { state: 'unread', reason: 'skipped to save time' };
+  const fault = meta && describeSizeFault({ ...meta, fileBytes: bytes, neededBytes: meta.pageCount * meta.pageBytes });
+  return fault === undefined
+    ? { state: 'unread', reason: 'skipped to save time' }
+    : { state: 'damaged', reason: `it ${fault}` };
 }
 
 function assessFile(path: string, snapshot: SnapshotResult): Verification {

@@ -7,7 +7,7 @@ import {
   readClusterVersion,
   readMetaEntry,
 } from '../../collector/etcd-files/database-entries.ts';
-import { createTrailingChecksum, getDatabaseBytes } from '../../collector/etcd-files/snapshot-checksum.ts';
+import { createTrailingChecksum, getDatabaseBytes, hasChecksum } from '../../collector/etcd-files/snapshot-checksum.ts';
 import { openRegularFile } from '../../system/guarded-fs/direct-calls.ts';
 import { runInSlices } from '../../system/slices.ts';
 import { findFileLock } from '../file-lock.ts';
@@ -27,7 +27,7 @@ export async function readDatabase(
   const bolt = readBoltFile(fd, contentBytes);
   if (bolt === undefined) return undefined;
   const checkedBytes = contentBytes < fileBytes ? contentBytes : 0;
-  const checksum = checkedBytes === 0 ? 'none' : await runInSlices(verifyChecksum(fd, fileBytes), onProgress);
+  const checksum = await runInSlices(verifyChecksum(fd, fileBytes), onProgress);
   const database = await scanDatabase(bolt, { fileBytes, checksum }, (bytes) => onProgress(checkedBytes + bytes));
   return { ...database, lock: findFileLock(path) };
 }
@@ -111,7 +111,8 @@ function createContentCollector() {
 const chunkBytes = 1024 * 1024;
 
 /** Yields the number of bytes read so far. */
-function* verifyChecksum(fd: number, fileBytes: number): Generator<number, Checksum> {
+export function* verifyChecksum(fd: number, fileBytes: number): Generator<number, Checksum> {
+  if (!hasChecksum(fileBytes)) return 'none';
   const checksum = createTrailingChecksum();
   const chunk = Buffer.alloc(chunkBytes);
   for (let offset = 0; offset < fileBytes; offset += chunkBytes) {

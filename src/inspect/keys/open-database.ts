@@ -8,7 +8,10 @@ import { type FileFix, InputError } from '../../system/input/input-error.ts';
 import { runInSlices } from '../../system/slices.ts';
 import { UsageError } from '../../text/errors.ts';
 import { formatBytes } from '../../util/format.ts';
-import { summarizeNames } from '../model/archive.ts';
+import { verifyChecksum } from '../database/read-database.ts';
+import { type ArchiveInfo, listArchiveNotes, summarizeNames } from '../model/archive.ts';
+import { assessOutline } from '../model/assess-database.ts';
+import type { DatabaseOutline } from '../model/database.ts';
 import { detectForeignFile } from '../snapshot/read-snapshot.ts';
 import { formatSnapshotFailure } from '../snapshot/snapshot-failure.ts';
 import { type UnpackOptions, unpackSnapshot } from '../snapshot/unpack-snapshot.ts';
@@ -39,10 +42,20 @@ export async function openDatabase(path: string, options: OpenOptions): Promise<
   const { fd, bytes } = openRegularFile(path);
   const close = () => closeSync(fd);
   const bolt = readBoltFile(fd, getDatabaseBytes(bytes));
-  if (bolt !== undefined)
-    return { bolt, getProblem: () => describeReadProblem(bolt, path, false), [Symbol.dispose]: close };
-  close();
-  return await openCompressed(path, options);
+  if (bolt === undefined) {
+    close();
+    return await openCompressed(path, options);
+  }
+  const checksum = await runInSlices(verifyChecksum(fd, bytes), (readBytes) => {
+    options.signal?.throwIfAborted();
+    options.onProgress?.(readBytes);
+  }).catch((error: unknown) => {
+    close();
+    throw error;
+  });
+  const { pageBytes, pageCount } = bolt.meta;
+  const outline = { fileBytes: bytes, neededBytes: pageCount * pageBytes, pageBytes, checksum, metas: bolt.metas };
+  return { bolt, getProblem: () => describeReadProblem(bolt, path, outline), [Symbol.dispose]: close };
 }
 
 /** The cause keeps the command apart from the reason, so that a report can print it as a step. */
@@ -71,21 +84,32 @@ async function openCompressed(path: string, options: UnpackOptions): Promise<Ope
     throw createFixableError(`${path}: ${snapshot.text}`, { ...step, where: step.where });
   }
   const { bolt, outline } = snapshot;
-  const isDamaged = outline.checksum === 'wrong' || (outline.checksum === 'none' && packed?.fault !== undefined);
-  return { bolt, getProblem: () => describeReadProblem(bolt, path, isDamaged), [Symbol.dispose]: () => {} };
+  return { bolt, getProblem: () => describeReadProblem(bolt, path, outline, packed), [Symbol.dispose]: () => {} };
 }
 
-function describeReadProblem(bolt: BoltFile, path: string, isDamaged: boolean): string | undefined {
+function describeReadProblem(
+  bolt: BoltFile,
+  path: string,
+  outline: DatabaseOutline,
+  packed?: ArchiveInfo,
+): string | undefined {
   if (bolt.hasChanged())
     return `a running etcd wrote to ${path} meanwhile: take a snapshot (etcdoc snapshot FILE) and read that`;
+  const isDamaged = assessOutline(outline, listArchiveNotes(packed, outline), undefined).level === 'critical';
   return isDamaged || bolt.faults().count > 0 ? `${path} is damaged: run etcdoc inspect for details` : undefined;
 }
 
 /**
  * Returns the newest revision of a key as an encoded KeyValue, or undefined if the key is missing or deleted. Throws if
- * the file is not a database, or if the key could be in an unreadable part.
+ * the file is not a database, or if the key could be in an unreadable part. Calls `onProblem` if the result can be
+ * outdated or corrupt.
  */
-export async function findKeyInFile(path: string, name: string, signal: AbortSignal): Promise<Uint8Array | undefined> {
+export async function findKeyInFile(
+  path: string,
+  name: string,
+  signal: AbortSignal,
+  onProblem?: (problem: string) => void,
+): Promise<Uint8Array | undefined> {
   using database = await openDatabase(path, { signal });
   const key = Buffer.from(name);
   let found: Uint8Array | undefined;
@@ -96,5 +120,6 @@ export async function findKeyInFile(path: string, name: string, signal: AbortSig
   await runInSlices(steps, () => signal.throwIfAborted());
   const problem = database.getProblem();
   if (found === undefined && problem !== undefined) throw new Error(`the key was not found, but ${problem}`);
+  if (problem !== undefined) onProblem?.(problem);
   return found;
 }

@@ -2,7 +2,7 @@ import { sortBySeverity } from '../../model/core/severity.ts';
 import type { Step } from '../../model/core/step.ts';
 import { formatBytes, formatInteger, plural } from '../../util/format.ts';
 import { applyFileRules, type FileAssessment, type FileNote, type FileRule, getNotesLevel } from './assessment.ts';
-import { type DatabaseOutline, type DatabaseSummary, describeFileLock } from './database.ts';
+import { type DatabaseOutline, type DatabaseSummary, describeFileLock, describeSizeFault } from './database.ts';
 import { damagedSnapshotSteps } from './remedies.ts';
 
 /** Assesses whether a database or snapshot is intact. `archiveNotes` concern the file that contains it. */
@@ -48,12 +48,10 @@ const describeContent = ({ keys, revisions }: DatabaseSummary): string =>
 const snapshotAdvice: readonly Step[] = [{ where: 'read a snapshot instead', command: 'etcdoc snapshot FILE' }];
 
 const outlineRules: readonly FileRule<DatabaseOutline>[] = [
-  ({ fileBytes, neededBytes }) =>
-    fileBytes < neededBytes && {
-      severity: 'critical',
-      text: `The file is truncated: it has ${formatBytes(fileBytes)} of ${formatBytes(neededBytes)}.`,
-      steps: damagedSnapshotSteps,
-    },
+  (outline) => {
+    const fault = describeSizeFault(outline);
+    return fault !== undefined && { severity: 'critical', text: `The file ${fault}.`, steps: damagedSnapshotSteps };
+  },
   ({ checksum }) =>
     checksum === 'wrong' && {
       severity: 'critical',

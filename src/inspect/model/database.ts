@@ -1,3 +1,5 @@
+import { formatBytes, plural } from '../../util/format.ts';
+
 /** The database usage of one resource in one namespace. */
 export type NamespaceUsage = {
   readonly resource: string;
@@ -76,3 +78,17 @@ export type FileLock = { readonly process?: number | undefined };
 
 export const describeFileLock = ({ process }: FileLock): string =>
   `${process === undefined ? 'A process' : `Process ${process}`} has it open and can write to it.`;
+
+/** A snapshot ends with the SHA-256 of its database. */
+const checksumBytes = 32;
+
+/** Says why no database or snapshot can have this size, if none can. The text follows "the file". */
+export function describeSizeFault(
+  sizes: Pick<DatabaseSummary, 'fileBytes' | 'neededBytes' | 'pageBytes'>,
+): string | undefined {
+  const { fileBytes, neededBytes, pageBytes } = sizes;
+  if (fileBytes < neededBytes) return `is truncated: it has ${formatBytes(fileBytes)} of ${formatBytes(neededBytes)}`;
+  const rest = fileBytes % pageBytes;
+  if (rest === 0 || rest === checksumBytes) return undefined;
+  return `was truncated or appended to: it has ${plural(rest, '# byte')} after its last whole page, where a database has none and a snapshot has ${checksumBytes}`;
+}

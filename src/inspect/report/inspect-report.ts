@@ -4,7 +4,7 @@ import { formatBytes, formatInteger, plural } from '../../util/format.ts';
 import type { ArchiveInfo } from '../model/archive.ts';
 import type { FileAssessment } from '../model/assessment.ts';
 import type { FileComparison } from '../model/compare.ts';
-import type { Checksum, DatabaseOutline, DatabaseSummary } from '../model/database.ts';
+import { type Checksum, type DatabaseOutline, type DatabaseSummary, describeSizeFault } from '../model/database.ts';
 import { type DataDirSummary, getReadableParts, type Inspection } from '../model/inspection.ts';
 import type { WalSummary } from '../model/wal.ts';
 import { formatDatabaseUsage, formatWalUsage, type TableDetail } from './usage-tables.ts';
@@ -79,9 +79,9 @@ const toArchiveRows = ({ packing, entry }: ArchiveInfo): StatRow[] => [
   ...(entry === undefined ? [] : [['read', entry] as const]),
 ];
 
-const toOutlineRows = ({ fileBytes, neededBytes, checksum }: DatabaseOutline): StatRow[] => [
-  ['database', formatBytes(fileBytes)],
-  toChecksumRow(checksum, fileBytes < neededBytes),
+const toOutlineRows = (outline: DatabaseOutline): StatRow[] => [
+  ['database', formatBytes(outline.fileBytes)],
+  toChecksumRow(outline, false),
 ];
 
 function toSnapshotRow({ snapshots }: DataDirSummary): StatRow {
@@ -130,13 +130,15 @@ function formatVersion({ clusterVersion, storageVersion }: DatabaseSummary): str
 
 /** The rows that matter for a restore. */
 function toRestoreRows(database: DatabaseSummary): StatRow[] {
-  const checksumRow = toChecksumRow(database.checksum, database.faults.count > 0);
+  const checksumRow = toChecksumRow(database, database.faults.count > 0);
   if (isUnreadable(database)) return [checksumRow];
   return [checksumRow, ['hash', database.hash.toString(16).padStart(8, '0'), ...formatTotalKeys(database)]];
 }
 
-/** A truncated file has lost its checksum too, so --skip-hash-check is not suggested for it. */
-function toChecksumRow(checksum: Checksum, isDamaged: boolean): StatRow {
+/** A damaged file can have lost its checksum too, so --skip-hash-check is not suggested for it. */
+function toChecksumRow(outline: DatabaseOutline, hasCorruptPages: boolean): StatRow {
+  const { checksum } = outline;
+  const isDamaged = hasCorruptPages || describeSizeFault(outline) !== undefined;
   return ['checksum', ...(checksum === 'none' && isDamaged ? ['none'] : checksumTexts[checksum])];
 }
 
