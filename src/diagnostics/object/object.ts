@@ -46,8 +46,13 @@ export const diagnoseOfflineObject = (
   ...entry,
   needs: 'nothing',
   async run({ signal }) {
-    const stored = await source(signal);
-    return signal.aborted ? undefined : conclude(key, stored, showValue, signal);
+    const problems: string[] = [];
+    const stored = await source(signal, (problem) => problems.push(problem));
+    if (signal.aborted) return undefined;
+    const conclusion = await conclude(key, stored, showValue, signal);
+    if (problems.length === 0) return conclusion;
+    const verdict = conclusion.verdict === 'critical' ? 'critical' : 'unknown';
+    return { ...conclusion, verdict, summary: [conclusion.summary, ...problems].join('; ') };
   },
 });
 

@@ -6,14 +6,17 @@ import { readInputBytes } from '../../system/input/input-files.ts';
 import { standardInput } from '../../system/input/open-file.ts';
 import type { StoredKey } from './etcdctl-output.ts';
 
-/** Returns an empty list if the key does not exist. */
-export type ObjectSource = (signal: AbortSignal) => Promise<readonly StoredKey[]>;
+/** Returns an empty list if the key does not exist. Calls `onProblem` if the result can be outdated or corrupt. */
+export type ObjectSource = (
+  signal: AbortSignal,
+  onProblem?: (problem: string) => void,
+) => Promise<readonly StoredKey[]>;
 
 /** Reads the latest revision of a key from a database or snapshot. */
 export const createDatabaseSource =
   (path: string, key: string): ObjectSource =>
-  async (signal) => {
-    const record = await findKeyInFile(path, key, signal);
+  async (signal, onProblem) => {
+    const record = await findKeyInFile(path, key, signal, onProblem);
     return record ? [{ ...decodeMessage(keyValue, record), key }] : [];
   };
 
