@@ -200,7 +200,7 @@ describe('a WAL', () => {
   });
 
   test('with a torn last record is repairable by etcd', async () => {
-    const found = await inspectChangedWal(1, (bytes) => withoutEnd(bytes).subarray(0, -10));
+    const found = await inspectChangedWal(1, (bytes) => bytes.fill(0, withoutEnd(bytes).length - 16));
     expect(found).toMatchObject({ level: 'ok', last: 20, broken: { count: 1, first: [{ kind: 'torn' }] } });
   });
 

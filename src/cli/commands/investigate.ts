@@ -181,7 +181,7 @@ export function createEntriesCommand(): Command {
     exitCodes: [
       ['0', 'the WAL was read, even if no entry matched'],
       ['2', 'invalid usage, or no WAL was found'],
-      ['3', 'the WAL is damaged, so entries can be missing'],
+      ['3', 'the WAL is damaged or incomplete, so entries can be missing'],
     ],
   });
   return setRunner(addEntryFilters(command), async () => (await import('../run/keys/entries.ts')).runEntriesCommand);

@@ -5,8 +5,13 @@ const recordTypes = { 1: 'metadata', 2: 'entry', 3: 'state', 4: 'crc', 5: 'snaps
 
 type RecordType = (typeof recordTypes)[keyof typeof recordTypes];
 
-/** `data` is only valid until the next record is read. */
-export type WalRecord = { readonly type: RecordType | 'unknown'; readonly data: Uint8Array; readonly offset: number };
+/** `data` is only valid until the next record is read. `crc` covers the data of all records so far. */
+export type WalRecord = {
+  readonly type: RecordType | 'unknown';
+  readonly data: Uint8Array;
+  readonly offset: number;
+  readonly crc: number;
+};
 
 const headerBytes = 8;
 export const walChunkBytes = 256 * 1024;
@@ -60,6 +65,10 @@ export function createRecordParser() {
     },
     /** The offset of the next record. */
     getOffset: () => offset,
+    /** Continues at another record. Its checksum cannot be verified, because that needs the record before it. */
+    seek: (to: number): void => {
+      [offset, bufferStart, buffered] = [to, to, 0];
+    },
     /** Whether `next` stopped at an incomplete record: one that is being written, or a damaged one. */
     isPartial: () => partial,
     /** The bytes needed from `getOffset()` if `next` stopped at the end of the buffer, otherwise 0. */
@@ -82,7 +91,7 @@ export function createRecordParser() {
 }
 
 /** A record: type=1, crc=2, data=3. Returns undefined if the bytes are not a valid record. */
-function readRecord(bytes: Uint8Array, offset: number): (WalRecord & { readonly crc: number }) | undefined {
+function readRecord(bytes: Uint8Array, offset: number): WalRecord | undefined {
   let [type, crc] = [0, 0];
   let data: Uint8Array = bytes.subarray(0, 0);
   try {

@@ -39,7 +39,11 @@ export function openWalFile(path: string) {
       return record;
     },
     getOffset: parser.getOffset,
+    seek: parser.seek,
     isPartial: parser.isPartial,
+    getSize: (): number => fstatSync(fd).size,
+    /** Returns the offset of the first record that starts after `offset`. It reads all of the preallocated space. */
+    findRecordAfter: (offset: number): number | undefined => findRecordStart(fd, offset),
     close: () => {
       parser.erase();
       closeSync(fd);
@@ -89,26 +93,30 @@ export const readSnapshotIndex = (snapshot: Uint8Array): number => readNumberFie
 /** Space to leave free on etcd's disk. etcd exits if it cannot write, and each new WAL file takes 64 MB. */
 export const etcdReserveBytes = 256 * 1024 * 1024;
 
+/** etcd preallocates this much. Once a file is full, etcd truncates it after its last record and starts the next. */
+export const walSegmentBytes = 64_000_000;
+
 const sectorBytes = 512;
 const headerBytes = 8;
 const maxScanBytes = 64 * 1024 * 1024;
 
 /**
- * Returns `torn` if etcd would treat the record as a torn write and truncate the WAL there, because the file ends
- * inside it or one of its sectors is all zeros. Returns `length` if such a record contains intact records, which means
+ * Says why etcd would treat the record as a torn write and truncate the WAL there: one of its sectors is all zeros
+ * (`torn`), or the file ends inside it (`cut`). Returns `length` if such a record contains intact records, which means
  * that only its length is corrupt.
  */
-export function detectTornRecord(path: string, offset: number): 'torn' | 'length' | undefined {
+export function detectTornRecord(path: string, offset: number): 'torn' | 'cut' | 'length' | undefined {
   using file = openRegularFile(path);
   const { fd, bytes } = file;
   const header = Buffer.alloc(headerBytes);
-  if (readSync(fd, header, 0, headerBytes, offset) < headerBytes) return 'torn';
+  if (readSync(fd, header, 0, headerBytes, offset) < headerBytes) return 'cut';
   const length = header.readUInt32LE(0) + (header.readUInt32LE(4) & 0xffffff) * 2 ** 32;
   const available = Math.min(length, bytes - offset - headerBytes);
   const data = Buffer.alloc(Math.min(available, maxScanBytes));
   readSync(fd, data, 0, data.length, offset + headerBytes);
   if (available === length && !hasZeroedSector(data, offset + headerBytes)) return undefined;
-  return hasIntactRecords(data) ? 'length' : 'torn';
+  if (hasIntactRecords(data)) return 'length';
+  return available < length ? 'cut' : 'torn';
 }
 
 function hasZeroedSector(data: Buffer, offset: number): boolean {
@@ -130,11 +138,26 @@ function hasIntactRecords(data: Buffer): boolean {
 }
 
 /** Returns undefined if no record starts at this offset. A record starts with type=1 and crc=2. */
-function findRecordEnd(data: Buffer, offset: number): number | undefined {
+function findRecordEnd(data: Buffer, offset: number, limit: number = data.length): number | undefined {
+  if (data[offset + headerBytes] !== 0x08) return undefined;
   const [type = 0, next] = [data[offset + headerBytes + 1], data[offset + headerBytes + 2]];
-  if (data[offset + headerBytes] !== 0x08 || next !== 0x10 || type < 1 || type > 5) return undefined;
+  if (next !== 0x10 || type < 1 || type > 5 || data.readUIntLE(offset + 4, 3) !== 0) return undefined;
   const length = data.readUInt32LE(offset);
   const padding = (data[offset + 7] ?? 0) & 7;
   const end = offset + headerBytes + length + padding;
-  return end % 8 === 0 && end <= data.length ? end : undefined;
+  return length > 0 && end % 8 === 0 && end <= limit ? end : undefined;
+}
+
+function findRecordStart(fd: number, after: number): number | undefined {
+  const { size } = fstatSync(fd);
+  // Chunks overlap, so that one of them has the start of a record in full.
+  const chunk = Buffer.alloc(walChunkBytes + 2 * headerBytes);
+  const zeros = Buffer.alloc(chunk.length);
+  for (let from = after - (after % 8) + 8; from < Math.min(size, after + maxScanBytes); from += walChunkBytes) {
+    const data = chunk.subarray(0, readSync(fd, chunk, 0, chunk.length, from));
+    if (data.equals(zeros)) continue;
+    for (let offset = 0; offset < Math.min(data.length, walChunkBytes); offset += 8)
+      if (findRecordEnd(data, offset, size - from) !== undefined) return from + offset;
+  }
+  return undefined;
 }

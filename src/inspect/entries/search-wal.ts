@@ -1,12 +1,18 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { listWalFiles, parseFirstIndex, readHardState, readRaftEntry } from '../../collector/etcd-files/wal-file.ts';
+import {
+  listWalFiles,
+  parseFirstIndex,
+  readHardState,
+  readRaftEntry,
+  readSnapshotIndex,
+} from '../../collector/etcd-files/wal-file.ts';
 import { createWalFollower } from '../../collector/wal/wal-follower.ts';
 import { toDisposable } from '../../system/disposable.ts';
 import { findFileLock } from '../file-lock.ts';
-import type { DetailedEntry, WalCoverage } from '../model/wal.ts';
+import { type DetailedEntry, isUncoveredGap, type WalCoverage } from '../model/wal.ts';
 import type { OnProgress } from '../progress.ts';
-import { readWalFiles, type WalVisitor } from '../wal/read-wal.ts';
+import { readWalFiles, type WalVisitor } from '../wal/read-records.ts';
 import type { WalCluster } from '../wal/wal-cluster.ts';
 import { createEntryDecoder, type DecodeOptions } from './decode-entry.ts';
 import { applyEntryFilter, canBeInTimeRange, type EntryFilter, hasKeyFilter } from './entry-filter.ts';
@@ -60,7 +66,7 @@ export function createWalSearch(
   function* readPast(files: readonly string[] = wal.files): Generator<readonly DetailedEntry[]> {
     const isLive = findFileLock(join(directory, files.at(-1) ?? '')) !== undefined;
     let reportedBytes = 0;
-    for (const bytes of readWalFiles(directory, files, isLive, commitBuffer.visitor)) {
+    for (const bytes of readWalFiles(directory, files, isLive, commitBuffer.visitor, wal.isExcerpt)) {
       if (bytes - reportedBytes < batchSize.bytes) continue;
       reportedBytes = bytes;
       onProgress(bytes);
@@ -91,9 +97,11 @@ export function createWalSearch(
     // The newest file may have no entry yet.
     const start = follower.index() || parseFirstIndex(files.at(-1) ?? '') - 1;
     // Past entries also show which keys have leases. Entries written during this scan reach the follower too.
-    if (includePast || leases !== undefined)
-      for (const batch of readPast(files)) yield batch.filter(({ index }) => includePast || index > start);
-    yield* pollEntries(follower, startedAt, onGap);
+    const past = includePast || leases !== undefined ? files : files.slice(-1);
+    // The follower stops at a break and waits there forever, so the entries behind it are not new.
+    const isStuck = () => commitBuffer.hasBreakIn(files.at(-1));
+    for (const batch of readPast(past)) yield batch.filter(({ index }) => includePast || (index > start && !isStuck()));
+    if (!isStuck()) yield* pollEntries(follower, startedAt, onGap);
   }
 
   async function* pollEntries(follower: ReturnType<typeof createWalFollower>, startedAt: number, onGap: OnGap) {
@@ -144,9 +152,11 @@ const maxUncommitted = 20_000;
 function createCommitBuffer(options: DecodeOptions, emit: (entry: DetailedEntry) => void) {
   const decode = createEntryDecoder(options);
   const uncommitted: DetailedEntry[] = [];
+  let lastBrokenFile: string | undefined;
   let first: number | undefined;
   let last: number | undefined;
   let [committed, missing, broken] = [0, 0, 0];
+  let [lastMissing, snapshotIndex] = [0, 0];
 
   const emitUpTo = (index: number): void => {
     const count = uncommitted.findIndex((entry) => entry.index > index);
@@ -159,6 +169,7 @@ function createCommitBuffer(options: DecodeOptions, emit: (entry: DetailedEntry)
     while ((uncommitted.at(-1)?.index ?? 0) >= index) uncommitted.pop();
     if (last !== undefined && index > last + 1) {
       missing += index - last - 1;
+      lastMissing = index - 1;
       // A gap means that the leader sent a snapshot, so earlier uncommitted entries may have been replaced.
       emitUpTo(last);
     }
@@ -173,6 +184,7 @@ function createCommitBuffer(options: DecodeOptions, emit: (entry: DetailedEntry)
       try {
         if (type === 'entry') append(decode(readRaftEntry(data)));
         else if (type === 'state') committed = readHardState(data).committed;
+        else if (type === 'snapshot') snapshotIndex = Math.max(snapshotIndex, readSnapshotIndex(data));
       } catch {
         return false;
       }
@@ -181,16 +193,24 @@ function createCommitBuffer(options: DecodeOptions, emit: (entry: DetailedEntry)
       else if (type === 'state') committed = 0;
       return true;
     },
-    onCorrupt: (_file, _offset, kind) => {
+    onCorrupt: (file, _offset, kind) => {
       // A torn record was never acknowledged.
-      if (kind !== 'torn') broken += 1;
+      if (kind === 'torn') return;
+      broken += 1;
+      lastBrokenFile = file;
     },
   };
 
   return {
     visitor,
+    hasBreakIn: (file: string | undefined): boolean => broken > 0 && file === lastBrokenFile,
     /** Emits the remaining entries at the end of the WAL. */
     flush: (): void => emitUpTo(Number.POSITIVE_INFINITY),
-    getCoverage: (): Pick<WalCoverage, 'first' | 'last' | 'missing' | 'broken'> => ({ first, last, missing, broken }),
+    getCoverage: (): Pick<WalCoverage, 'first' | 'last' | 'missing' | 'broken'> => ({
+      first,
+      last,
+      missing,
+      broken: broken + Number(isUncoveredGap(lastMissing, [snapshotIndex])),
+    }),
   };
 }

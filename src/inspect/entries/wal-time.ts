@@ -4,11 +4,11 @@ import type { WalRecord } from '../../collector/etcd-files/record-parser.ts';
 import { readRaftEntry, readSnapshotIndex } from '../../collector/etcd-files/wal-file.ts';
 import { runInSlices } from '../../system/slices.ts';
 import type { DetailedEntry, WalCoverage } from '../model/wal.ts';
-import { readWalFiles } from '../wal/read-wal.ts';
+import { readWalFiles } from '../wal/read-records.ts';
 import { createEntryDecoder } from './decode-entry.ts';
 
-/** `files` is sorted oldest first. */
-export type WalFiles = { readonly directory: string; readonly files: readonly string[] };
+/** `files` is sorted oldest first. `isExcerpt` means that later files can exist. */
+export type WalFiles = { readonly directory: string; readonly files: readonly string[]; readonly isExcerpt?: boolean };
 
 export function findLastSnapshotIndex(wal: WalFiles): Promise<number | undefined> {
   return findLastValue(wal, ({ type, data }) =>

@@ -17,7 +17,7 @@ import {
 import { type DatabaseSummary, describeFileLock, type FileLock } from './database.ts';
 import { type DataDirSummary, getIfReadable, type Inspection, isUnreadableFile } from './inspection.ts';
 import { adviseMemberRecovery, isOnlyVoter } from './remedies.ts';
-import type { WalSummary } from './wal.ts';
+import { isAmbiguousBreak, type WalSummary } from './wal.ts';
 
 type MemberFiles = { readonly database: DatabaseSummary; readonly wal: WalSummary; readonly member: DataDirSummary };
 
@@ -27,7 +27,8 @@ export function assessInspection(inspection: Inspection): FileAssessment {
     return assessDatabase(inspection.database, listArchiveNotes(packed, inspection.database));
   if (inspection.kind === 'outline')
     return assessOutline(inspection.outline, listArchiveNotes(packed, inspection.outline), packed?.unpack);
-  if (inspection.kind === 'log') return assessWal(inspection.log);
+  // A single file of a WAL can start anywhere.
+  if (inspection.kind === 'log') return assessWal(inspection.log, !inspection.path.endsWith('.wal'));
   if (inspection.kind === 'member') return assessDataDir(inspection.member);
   const { broken, text, steps } = inspection.why;
   return { level: broken ? 'critical' : 'unknown', headline: text, notes: listArchiveNotes(packed), steps };
@@ -50,7 +51,10 @@ function assessDataDir(member: DataDirSummary): FileAssessment {
   if (isEmpty(files)) return { level, headline: 'These files contain no entries and no members.', notes };
   const lock = files.database.lock ?? files.wal.lock;
   if (lock !== undefined || files.database.changed) return assessRunning(files, notes, lock);
-  return assessOwner(member, notes) ?? { level, headline: `This member can start: ${describeStart(files)}.`, notes };
+  const start: FileAssessment = files.wal.broken.first.some(isAmbiguousBreak)
+    ? { level: 'unknown', headline: 'This member can start, but its WAL can be incomplete.', notes }
+    : { level, headline: `This member can start: ${describeStart(files)}.`, notes };
+  return assessOwner(member, notes) ?? start;
 }
 
 function examineDataDir(member: DataDirSummary) {

@@ -20,9 +20,22 @@ export type BrokenRecord = {
    * `checksum`: the content has changed.
    * `end`: nothing after it in this file is readable.
    * `length`: like `end`, but etcd 3.5 mistakes it for a torn record and truncates the intact records after it.
+   * `hole`: zeros, followed by records of later writes.
+   * `missing`: the file ends here, but the next one does not continue it.
+   * `empty`: the file has no records.
+   * `cut`: the last file ends here, without preallocated space.
+   * `unconfirmed`: zeros, followed by records that can belong to the same torn write.
    */
-  readonly kind: 'torn' | 'checksum' | 'end' | 'length';
+  readonly kind: 'torn' | 'checksum' | 'end' | 'length' | 'hole' | 'missing' | 'empty' | 'cut' | 'unconfirmed';
 };
+
+/** A crash and lost data can both leave this. */
+export const isAmbiguousBreak = ({ kind }: Pick<BrokenRecord, 'kind'>): boolean =>
+  kind === 'cut' || kind === 'unconfirmed';
+
+/** A gap that a snapshot covers is harmless: the member lagged and received that snapshot from the leader. */
+export const isUncoveredGap = (lastMissing: number, snapshots: readonly number[]): boolean =>
+  !snapshots.some((index) => index >= lastMissing);
 
 /** Describes a WAL, without any values. The field names are part of `inspect -o json`. */
 export type WalSummary = {
@@ -135,7 +148,7 @@ export type WalCoverage = {
   /** The first and last timestamp in the stored objects, in ms since epoch. */
   readonly from?: number | undefined;
   readonly to?: number | undefined;
-  /** The number of missing entries in that range. `broken` counts unreadable records. */
+  /** The number of missing entries in that range. `broken` counts the breaks that can hide entries. */
   readonly missing: number;
   readonly broken: number;
   /** The number of revoked leases whose keys were searched for, but which were granted before the WAL begins. */

@@ -13,7 +13,7 @@ import { findHungPath } from '../../system/guarded-fs/guarded-fs.ts';
 import { readRegularFile } from '../../system/regular-file.ts';
 import { runInSlices } from '../../system/slices.ts';
 import { getNested, isRecord, tryParseJson } from '../../util/json.ts';
-import { readWalFiles } from '../wal/read-wal.ts';
+import { readWalFiles } from '../wal/read-records.ts';
 
 /** Reads the files of a running member. Throws if they are unreadable or damaged, or end before `appliedIndex`. */
 export async function readV2Leftovers(location: DataLocation, appliedIndex: number): Promise<V2Leftovers> {

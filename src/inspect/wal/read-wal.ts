@@ -2,91 +2,35 @@ import { join } from 'node:path';
 import { createAuthorFinder } from '../../collector/etcd-files/authorship.ts';
 import type { WalRecord } from '../../collector/etcd-files/record-parser.ts';
 import {
-  detectTornRecord,
-  openWalFile,
   readHardState,
   readRaftEntry,
   readSnapshotIndex,
   readWalOwner,
-  type WalFile,
   type WalOwner,
 } from '../../collector/etcd-files/wal-file.ts';
-import { toDisposable } from '../../system/disposable.ts';
 import { runInSlices } from '../../system/slices.ts';
 import { dropLightestEntries, getOrCreate } from '../../util/collections.ts';
 import { findFileLock } from '../file-lock.ts';
 import type { BrokenRecord, DescribedEntry, WalSpan, WalSummary, WalUsage } from '../model/wal.ts';
 import type { OnProgress } from '../progress.ts';
 import { describeWalEntry } from './describe-entry.ts';
+import { readWalFiles } from './read-records.ts';
 import { findWalCluster, type WalCluster } from './wal-cluster.ts';
 
 const maxCorruptRecords = 20;
 
-/** Reports and skips corrupt records. Throws if a file cannot be opened. */
+/** Reports and skips corrupt records. Throws if a file cannot be opened. An excerpt can lack the newest files. */
 export async function readWal(
   directory: string,
   files: readonly string[],
   onProgress: OnProgress = () => undefined,
+  isExcerpt = false,
 ): Promise<WalSummary> {
   const newest = files.at(-1);
   const lock = newest === undefined ? undefined : findFileLock(join(directory, newest));
   const collector = createWalCollector(await findWalCluster(directory, files));
-  const bytes = await runInSlices(readWalFiles(directory, files, lock !== undefined, collector), onProgress);
+  const bytes = await runInSlices(readWalFiles(directory, files, lock !== undefined, collector, isExcerpt), onProgress);
   return { files, bytes, lock, ...collector.result() };
-}
-
-/** `add` returns false if a record's data does not match its type. */
-export type WalVisitor = {
-  readonly add: (record: WalRecord) => boolean;
-  readonly onCorrupt: (file: string, offset: number, kind: BrokenRecord['kind']) => void;
-};
-
-/** Yields the total bytes read after each record. `isLive` means that etcd may be appending to the last file. */
-export function* readWalFiles(
-  directory: string,
-  files: readonly string[],
-  isLive: boolean,
-  visitor: WalVisitor,
-): Generator<number, number> {
-  let bytes = 0;
-  for (const name of files) {
-    using file = toDisposable(openWalFile(join(directory, name)));
-    const onCorrupt: OnCorrupt = (offset, kind) => {
-      // In a live WAL, a partial last record is still being written.
-      if (!isLive || kind !== 'torn') visitor.onCorrupt(name, offset, kind);
-    };
-    const detectTorn = (offset: number) => {
-      if (name !== files.at(-1)) return undefined;
-      return isLive ? 'torn' : detectTornRecord(join(directory, name), offset);
-    };
-    for (const fileBytes of readRecords(file, visitor.add, onCorrupt, detectTorn)) yield bytes + fileBytes;
-    bytes += file.getOffset();
-  }
-  return bytes;
-}
-
-type OnCorrupt = (offset: number, kind: BrokenRecord['kind']) => void;
-
-/** Yields the offset after each record. `detectTorn` checks whether etcd would truncate the WAL at an offset. */
-function* readRecords(
-  file: WalFile,
-  add: (record: WalRecord) => boolean,
-  onCorrupt: OnCorrupt,
-  detectTorn: (offset: number) => 'torn' | 'length' | undefined,
-): Generator<number, void> {
-  for (;;) {
-    const offset = file.getOffset();
-    const record = file.next();
-    if (record === undefined) {
-      if (!file.isPartial()) return;
-      const kind = detectTorn(offset);
-      if (kind !== undefined) return onCorrupt(offset, kind);
-      // Later records can still be verified, because each record stores the CRC that the next one continues from.
-      if (file.next(false) === undefined) return onCorrupt(offset, 'end');
-    }
-    if (record === undefined || !add(record)) onCorrupt(offset, 'checksum');
-    yield file.getOffset();
-  }
 }
 
 function createWalCollector({ isServerName }: WalCluster) {

@@ -11,7 +11,7 @@ import { pickMemberFields } from '../member-fields.ts';
 import type { StoredMember } from '../model/database.ts';
 import type { EntryDetails } from '../model/entry-details.ts';
 import { type DataDirSummary, getIfReadable } from '../model/inspection.ts';
-import { readWalFiles } from './read-wal.ts';
+import { readWalFiles } from './read-records.ts';
 
 /**
  * Computes the member list as etcd does up to 3.5: from the newest raft snapshot and the WAL. The database of those

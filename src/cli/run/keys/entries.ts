@@ -85,7 +85,7 @@ async function printEntries(path: string, flags: EntriesFlags, textFormat: Entry
   if (!follow)
     process.stderr.write(notes.format(coverage, { ...filter, isTruncated: count >= limit }, output === 'text'));
   if (coverage.broken === 0) return 0;
-  printError(`entries can be missing, because ${path} is damaged: run etcdoc inspect for details`);
+  printError(`entries can be missing, because ${path} is damaged or incomplete: run etcdoc inspect for details`);
   return 3;
 }
 
@@ -104,7 +104,7 @@ function findWal(path: string, follow: boolean): WalFiles {
   for (const directory of candidates) {
     const files = readWalDirectory(directory, from).filter((file) => follow || !isWalFile(name) || file === name);
     for (const file of files) checkReadable({ value: join(directory, file), from });
-    if (files.length > 0) return { directory, files };
+    if (files.length > 0) return { directory, files, isExcerpt: !follow && isWalFile(name) };
   }
   const hint = suggestNearbyPaths(path, `etcdoc entries${follow ? ' --follow' : ''}`, { snapshots: false });
   throw new UsageError(from, `there is no WAL in ${path}`, hint ?? 'pass a data directory or a WAL directory');
