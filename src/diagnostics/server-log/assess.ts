@@ -72,6 +72,7 @@ export function buildLogRows(
     const isUnresolved =
       (pattern.isFromHost && read.lines > 0) ||
       pattern === unfinishedStartKind ||
+      (pattern === noLeaderPattern && loss !== undefined && loss.until === undefined) ||
       down.some(({ finalExit }) => finalExit?.kind === pattern);
     const row: LogSummaryRow = {
       ...stats,

@@ -71,11 +71,13 @@ export function createClientLog(resolveKind: KindResolver) {
       const kind = resolveKind(line.quotedIn === undefined ? pattern : toQuotedKind(pattern, line), line);
       if (tally.pending.push([kind, stats]) >= maxPending) countPending(tally, maxPending / 2);
     },
-    /** `servingAt` is when any etcd last began to serve clients. */
-    finish({ lines, unparsed, etcdLogs }: LogReadResult, servingAt: number) {
+    /** `findServingAt` returns when the etcd of a pod, host or file last began to serve clients. */
+    finish({ lines, unparsed, etcdLogs }: LogReadResult, findServingAt: (origin: string) => number) {
       for (const tally of tallies.values()) countPending(tally, maxPending);
-      const rows = [...tallies.values()].flatMap((tally) =>
-        listWithOutcomes(tally, servingAt).map(([kind, stats]) => [kind, withAuthor(stats, tally)] as const),
+      const rows = [...tallies].flatMap(([origin, tally]) =>
+        listWithOutcomes(tally, findServingAt(origin)).map(
+          ([kind, stats]) => [kind, withAuthor(stats, tally)] as const,
+        ),
       );
       const kinds = rows.filter((row) => lines + unparsed.length === 0 || outweighsOwnLog(...row, etcdLogs));
       const ignored = rows.filter((row) => !kinds.includes(row)).map(([, { example }]) => example);

@@ -8,10 +8,13 @@ import type { EtcdLocation, Progress } from '../diagnostic.ts';
 import { readsClientLogs } from '../diagnostic.ts';
 import { type ApiServerSummary, createApiServerLog, formatApiRequest } from './api-server.ts';
 import { createClientLog } from './client-log.ts';
+import type { TimeJump } from './clock-steps.ts';
+import { maxShutdownMs } from './exits.ts';
 import { formatExitLine } from './format-line.ts';
 import { readHostExits } from './host-exits.ts';
 import { createHostLog } from './host-log.ts';
 import { findJournal } from './journal.ts';
+import { precisionMs } from './lifecycle.ts';
 import { addLineStats, createKindResolver, type LineStats, toLogLine } from './line-stats.ts';
 import {
   addExitReport,
@@ -29,6 +32,7 @@ import type { LogKind } from './patterns/log-pattern.ts';
 import { forcedClusterPattern, startPattern } from './patterns/server.ts';
 import type { RaftState } from './raft-state.ts';
 import { type LogReadOptions, type LogReadResult, readOtherLog, readServerLog, resolveLocalSince } from './read.ts';
+import { isNearLogEnd } from './read-summary.ts';
 import { type CleanRestart, createPlannedTest, overlappingStopsKind, reviewRestarts } from './restarts.ts';
 
 /** Combines etcd's log with what systemd, the container runtime, the kernel and etcd's clients report. */
@@ -115,11 +119,19 @@ export async function* readLogEvidence(options: LogReadOptions): AsyncGenerator<
   const { planned, overlap, limitNote } = reviewRestarts(serverLog.isInterleaved ? [] : logs);
   if (limitNote !== undefined) notes.push(limitNote);
   const members = logs.map(({ label, id, writers, parts }) => {
-    const summary = summarizeTallies(parts, findServingTime(writers, tallies), createPlannedTest(planned));
+    const canBeMixed = writers.some(({ origin }) => serverLog.fileOrigins.has(origin));
+    const summary = summarizeTallies(parts, findServingTime(writers, tallies), createPlannedTest(planned), canBeMixed);
     return { label, id, writers, ...summary, history: { ...summary.history, bootedAt } };
   });
   const kinds = new Map<LogKind, LineStats>(overlap && [[overlappingStopsKind, overlap]]);
-  const clients = clientLog.finish(serverLog, Math.max(0, ...members.map(({ servingAt }) => servingAt)));
+  const clients = clientLog.finish(serverLog, (origin) => {
+    const own = members.filter(({ writers }) => writers.some((writer) => writer.origin === origin));
+    // The name of a file does not reveal its host.
+    const isHost = ({ origin: other }: LogWriter) => other !== '' && !serverLog.fileOrigins.has(other);
+    const candidates =
+      own.length > 0 ? own : members.filter(({ writers }) => !isHost({ origin }) || !writers.every(isHost));
+    return Math.max(0, ...candidates.map(({ servingAt }) => servingAt));
+  });
   const host = hostLog.finish(members, serverLog);
   for (const counted of [...members.map((member) => member.kinds), clients.kinds, host.kinds])
     for (const [kind, stats] of counted) addLineStats(kinds, kind, stats);
@@ -137,6 +149,14 @@ export async function* readLogEvidence(options: LogReadOptions): AsyncGenerator<
     doubt: host.doubt,
     read: { ...serverLog, etcdLogs, notes },
   };
+}
+
+/** Whether the times skip ahead shortly before the end of the log, without an exit or a start that explains it. */
+export function isUnexplainedSilence({ from, to, end }: TimeJump, members: readonly MemberEvidence[]): boolean {
+  const isInSilence = (at = 0) => at > from && at <= to + precisionMs;
+  const wasDown = ({ lastStart, exits }: MemberEvidence) =>
+    isInSilence(lastStart?.at) || exits.some(({ at = 0 }) => at >= from - maxShutdownMs && at < to);
+  return isNearLogEnd(to, end) && !members.some(wasDown);
 }
 
 const maxIgnoredNotes = 3;

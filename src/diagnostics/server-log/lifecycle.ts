@@ -40,7 +40,7 @@ export function toMilestone(line: LogLine): Milestone | undefined {
 /** The members of a healthy cluster start within this time of each other. */
 export const startupMs = 120_000;
 /** Some log formats have only whole seconds. */
-const precisionMs = 1000;
+export const precisionMs = 1000;
 /** After connecting, the prober still reports its last result, and a new member has yet to learn the member list. */
 export const settleMs = 6000;
 const settling = /prober|health check|failed to find (?:local node|remote peer|member)/;

@@ -42,6 +42,10 @@ export type MemberTally = {
   servingAt?: number | undefined;
   activeAt?: number | undefined;
   compactedAt?: number | undefined;
+  /** The times of the oldest and newest line that has its member ID. */
+  idTimes?: { readonly first: number; readonly last: number } | undefined;
+  /** Whether its log level includes the lines of a start. */
+  hasInfo?: boolean | undefined;
   /** The highest value that systemd logged. */
   restartCounter?: number | undefined;
 };
@@ -60,8 +64,10 @@ export type MemberLogSummary = Pick<MemberTally, 'restartCounter' | 'lastStart'>
   /** Set if the kubelet's liveness probe could have caused the last exit. */
   readonly probe: ProbeEvidence | undefined;
   readonly lastBurst: StartBurst | undefined;
-  /** The last exit, unless the log shows etcd running after it. */
+  /** The last exit, unless the log shows the same etcd serving after it. */
   readonly finalExit: ServerExit | undefined;
+  /** Whether etcd has at least started since its last exit. */
+  readonly hasRestarted: boolean;
   /** The last start with its last line, if it neither served clients nor logged a fatal error. */
   readonly unfinishedStart: LineStats | undefined;
 };
@@ -114,6 +120,7 @@ export const createMemberTally = (): MemberTally => ({
 
 export function tallyLine(tally: MemberTally, line: LogLine, place: Place, resolveKind: KindResolver): void {
   const { at } = line;
+  trackIdentity(tally, line);
   const pattern = matchLogPattern(line);
   const report = toExitReport(line, pattern);
   if (report !== undefined) {
@@ -140,6 +147,13 @@ export function tallyLine(tally: MemberTally, line: LogLine, place: Place, resol
     const oldest = tally.pending.sort((a, b) => (a.line.at ?? 0) - (b.line.at ?? 0)).splice(0, maxPending / 2);
     countPending(tally.kinds, oldest, tally.milestones);
   }
+}
+
+function trackIdentity(tally: MemberTally, { at, level, fields }: LogLine): void {
+  if (level === 'info') tally.hasInfo = true;
+  if (at === undefined || fields['local-member-id'] === undefined) return;
+  const { first = at, last = at } = tally.idTimes ?? {};
+  tally.idTimes = { first: Math.min(first, at), last: Math.max(last, at) };
 }
 
 function measureRequest(pattern: LogPattern, line: LogLine): LineStats {
@@ -171,11 +185,15 @@ export function addExitReport(tally: MemberTally, report: ExitReport): void {
     else tally.reports.push(...exit.reports);
 }
 
-/** Merges the tallies of one member's files. `servingAt` is when it last finished a start. */
+/**
+ * Merges the tallies of one member's files. `servingAt` is when it last finished a start. `canBeMixed` means that no
+ * host or pod is named, so that a line can be another member's.
+ */
 export function summarizeTallies(
   parts: readonly MemberTally[],
   servingAt: number,
   isPlanned: RoutineTest,
+  canBeMixed: boolean,
 ): MemberLogSummary {
   const kinds = new Map<LogKind, LineStats>();
   const milestones = parts.flatMap((part) => part.milestones);
@@ -190,13 +208,8 @@ export function summarizeTallies(
   const exits = groupExitReports(parts.flatMap(({ reports }) => reports));
   for (const exit of exits) countExit(kinds, exit);
   const last = exits.at(-1);
-  const exitPosition = last?.reports.reduce<Position | undefined>(pickLater, undefined);
-  const isActiveAfterExit = ({ lastStart, newest }: MemberTally) =>
-    exitPosition === undefined ||
-    (lastStart !== undefined && comparePositions(lastStart, exitPosition) > 0) ||
-    (newest?.at ?? 0) > (exitPosition.at ?? 0) + maxShutdownMs;
-  const finalExit = parts.some(isActiveAfterExit) ? undefined : last;
   const startedAt = kinds.get(startPattern)?.last ?? 0;
+  const outcome = last && findExitOutcome(parts, last, { startedAt, servingAt, canBeMixed });
   const counters = parts.flatMap(({ restartCounter }) => restartCounter ?? []);
   const starts = parts.flatMap((part) => part.starts);
   const lastStarts = parts.flatMap(({ lastStart }) => lastStart ?? []);
@@ -220,7 +233,8 @@ export function summarizeTallies(
     raft: mergeRaftStates(parts.map(({ raft }) => raft)),
     exits: exits.slice(-maxExits),
     lastBurst: findLastBurst(starts),
-    finalExit,
+    finalExit: outcome === 'over' ? undefined : last,
+    hasRestarted: outcome !== 'down',
     unfinishedStart: startedAt > servingAt ? findUnfinishedStart(parts, startedAt, last) : undefined,
     restartCounter: counters.length === 0 ? undefined : Math.max(...counters),
   };
@@ -229,6 +243,35 @@ export function summarizeTallies(
 /** A member replays requests and resumes a compaction while it starts. Later ones show that the log has a gap. */
 const maxReplayMs = 60_000;
 const activity = /^(?:request stats|apply request took|compact tree index|mvcc: store\.index: compact)/;
+
+type ExitContext = { readonly startedAt: number; readonly servingAt: number; readonly canBeMixed: boolean };
+
+/** An exit is over once the same etcd serves again. After a clean stop, a start is enough. */
+function findExitOutcome(
+  parts: readonly MemberTally[],
+  exit: ServerExit,
+  { startedAt, servingAt, canBeMixed }: ExitContext,
+): 'down' | 'starting' | 'over' {
+  const position = exit.reports.reduce<Position | undefined>(pickLater, undefined);
+  if (position === undefined) return 'over';
+  const exitAt = position.at ?? 0;
+  const activeAt = Math.max(...parts.map((part) => part.activeAt ?? 0));
+  if (parts.some(({ lastStart }) => lastStart !== undefined && comparePositions(lastStart, position) > 0)) {
+    // If etcd logs no start of its own, only its supervisor can show that it is up.
+    const isServing = startedAt < exitAt || servingAt >= startedAt || activeAt > startedAt + maxReplayMs;
+    return isServing || exit.kind === exitKinds.stopped ? 'over' : 'starting';
+  }
+  const isAfterExit = (at = 0) => at > exitAt + maxShutdownMs;
+  const hasServed =
+    isAfterExit(activeAt) || isAfterExit(servingAt) || parts.some(({ raft }) => isAfterExit(raft.leader?.at));
+  // Without a start, the member's ID must link the later lines to the exit, unless the log level hides both.
+  const isSameEtcd =
+    !canBeMixed ||
+    parts.every(({ hasInfo }) => !hasInfo) ||
+    (parts.some(({ idTimes }) => idTimes && idTimes.first <= exitAt) &&
+      parts.some(({ idTimes }) => isAfterExit(idTimes?.last)));
+  return hasServed && isSameEtcd ? 'over' : 'down';
+}
 
 function findUnfinishedStart(parts: readonly MemberTally[], startedAt: number, lastExit: ServerExit | undefined) {
   const exit = (lastExit?.at ?? 0) >= startedAt ? lastExit : undefined;

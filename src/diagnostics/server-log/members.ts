@@ -81,7 +81,7 @@ function setCluster(writer: LogWriter, clusterId: string | undefined, at = 0): v
 }
 
 /** A few messages log the ID as a decimal number, which JSON parsing rounds. */
-function readMemberId({ fields }: LogLine): string | undefined {
+export function readMemberId({ fields }: LogLine): string | undefined {
   const id = fields['local-member-id'];
   return id !== undefined && id.length > 16 && /^\d+$/.test(id) ? undefined : id;
 }

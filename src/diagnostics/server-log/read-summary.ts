@@ -1,10 +1,11 @@
 import { journalAccessHint } from '../../collector/host/read-journal.ts';
 import { formatStep } from '../../model/core/step.ts';
-import { plural } from '../../util/format.ts';
+import { formatDuration, plural } from '../../util/format.ts';
 import { sumBy } from '../../util/math.ts';
 import { joinFirstFew } from '../../util/strings.ts';
 import { formatDayTime, toIsoOrNull } from '../../util/time.ts';
 import type { Conclusion, HostInput, LogSelection } from '../diagnostic.ts';
+import type { TimeJump } from './clock-steps.ts';
 import type { UnparsedReason } from './parse/log-entry.ts';
 import type { LogReadResult } from './read.ts';
 
@@ -16,12 +17,16 @@ const unparsedAdvice: Readonly<Record<UnparsedReason, string>> = {
 };
 
 /** Returns undefined if the whole log was read. Otherwise the verdict cannot be ok, as a gap could hide a problem. */
-export function summarizeLogGaps({ unparsed, dropped, failures }: LogReadResult): string | undefined {
+export function summarizeLogGaps(read: LogReadResult): string | undefined {
+  const { unparsed, dropped, failures, window } = read;
   const count = sumBy(unparsed, (group) => group.count);
   const parts = [
     count > 0 && `${plural(count, '# line')} could not be read`,
     dropped > 0 && `journald dropped ${plural(dropped, '# line')}`,
     failures.length > 0 && 'the log was only partly read',
+    window.older > 0 &&
+      read.jumps.some(({ kind, end }) => kind === 'back' && end < window.since) &&
+      'the last lines are dated before the period that was read',
   ];
   return parts.filter((text) => text !== false).join(', ') || undefined;
 }
@@ -114,8 +119,31 @@ const recentMs = 900_000;
 export const recentLogLabel = `the last ${recentMs / 60_000} minutes of the log`;
 
 /** In epoch ms. Without etcd lines, a local log ends now, and a file ends at the latest of `times`. */
-export function findLogEnd({ to }: LogReadResult, log: LogSelection, times: readonly (number | undefined)[]): number {
-  return to ?? (log.files === undefined ? Date.now() : Math.max(0, ...times.map((at) => at ?? 0)));
+export function findLogEnd(
+  { to, jumps }: LogReadResult,
+  log: LogSelection,
+  times: readonly (number | undefined)[],
+): number {
+  if (to === undefined) return log.files === undefined ? Date.now() : Math.max(0, ...times.map((at) => at ?? 0));
+  // If the times go back, the latest one need not be the end.
+  return jumps.reduce((end, jump) => (jump.kind !== 'ahead' && jump.from >= to ? Math.min(end, jump.end) : end), to);
+}
+
+const jumpTexts: Readonly<Record<TimeJump['kind'], (from: string, to: string, duration: string) => string>> = {
+  corrected: (from, to, duration) =>
+    `The clock was stepped back by ${duration}, from ${from} to ${to}. The times before that clock step are corrected.`,
+  back: (from, to, duration) =>
+    `The timestamps go back by ${duration}, from ${from} to ${to}. This is a clock step, or several logs in one file, so earlier problems can count as current.`,
+  ahead: (from, to, duration) =>
+    `The timestamps skip ${duration}, from ${from} to ${to}. Either etcd logged nothing, or this is a clock step.`,
+};
+
+/** Describes the last backward jump, or else a forward one that `isRelevant` accepts. */
+export function describeTimeJump({ jumps }: LogReadResult, isRelevant: (jump: TimeJump) => boolean): string | false {
+  const jump = jumps.findLast(({ kind }) => kind !== 'ahead') ?? jumps.findLast(isRelevant);
+  if (jump === undefined) return false;
+  const { kind, from, to } = jump;
+  return jumpTexts[kind](formatDayTime(from), formatDayTime(to), formatDuration(Math.abs(to - from) / 1000));
 }
 
 export const isNearLogEnd = (at: number | undefined, end: number): boolean => (at ?? end) >= end - recentMs;

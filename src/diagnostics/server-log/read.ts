@@ -1,8 +1,11 @@
+import { isCommandLine } from '../../inspect/saved/line-kinds.ts';
 import { formatStep } from '../../model/core/step.ts';
 import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { getOrCreate } from '../../util/collections.ts';
+import { sumBy } from '../../util/math.ts';
 import { dayMs } from '../../util/time.ts';
 import type { HostContext, LogSelection, Progress } from '../diagnostic.ts';
+import { type ClockReading, createClockCorrector, type TimeJump } from './clock-steps.ts';
 import { type OtherLine, parseServiceEvent, type ServiceEvent } from './exits.ts';
 import {
   describeMissingLog,
@@ -11,10 +14,11 @@ import {
   findServerLog,
   getLogLocations,
 } from './find-logs.ts';
+import { toLogLine } from './line-stats.ts';
 import { type FoundLogs, type LogSource, readLogSources, type SourcesRead, type TextWatcher } from './log-source.ts';
 import { createMemberTracker, getFileOrigin, type LogMember, type LogWriter, toLogMember } from './members.ts';
 import { createClientLineReader, isRelatedLine } from './parse/client-lines.ts';
-import { type ClientProgram, isKnownClient } from './parse/client-programs.ts';
+import { type ClientProgram, findClientProgram, isKnownClient } from './parse/client-programs.ts';
 import { createHostLineReader } from './parse/host-lines.ts';
 import type { HostLine, LogLine, OtherEntry, ServerLogEntry, UnparsedReason } from './parse/log-entry.ts';
 import { canBeApiTrace } from './parse/programs.ts';
@@ -54,6 +58,7 @@ export type LogReadResult = SourcesRead & {
   readonly to?: number | undefined;
   /** The time of the last line from or about etcd. */
   readonly lastAt: number;
+  readonly jumps: readonly TimeJump[];
   /** `older` counts the lines before `since`. `end` is set if `since` was counted back from the end of the log. */
   readonly window: { readonly since: number; readonly older: number; readonly end?: number | undefined };
   readonly members: readonly LogMember[];
@@ -120,8 +125,25 @@ export async function* readServerLog(
     older += 1;
   };
   const addIfInWindow = (located: LocatedEntry) => ((located.at ?? since) < since ? drop() : tally.add(located));
-  const readAll = (emit: (located: LocatedEntry) => void) =>
+  let jumps: TimeJump[] = [];
+  let corrector: ReturnType<typeof createClockCorrector<LocatedEntry>> | undefined;
+  const finishFile = () => {
+    jumps.push(...(corrector?.finish() ?? []));
+    corrector = undefined;
+  };
+  async function* readAll(emit: (located: LocatedEntry) => void): AsyncGenerator<Progress, SourcesRead> {
+    jumps = [];
+    const result = yield* readFiles(emit);
+    finishFile();
+    return result;
+  }
+  const readFiles = (emit: (located: LocatedEntry) => void) =>
     readLogSources(sources, options, ({ name, entry: archivePath, archive }) => {
+      finishFile();
+      corrector = createClockCorrector((located, at) => {
+        if (!isInconclusive(located.entry)) lastAt = Math.max(lastAt, at ?? 0);
+        emit(at === located.at ? located : { ...located, at });
+      });
       const fileOrigin = getFileOrigin(archivePath === undefined ? name : `${archive}/${archivePath}`);
       const getOrigin = ({ source }: ServerLogEntry) => (files === undefined ? '' : (source ?? fileOrigin));
       if (files !== undefined) fileOrigins.add(fileOrigin);
@@ -139,11 +161,12 @@ export async function* readServerLog(
       return (input) => {
         const entry = select(withSupervisorTime(input));
         if (!related.has(name) && isRelatedLine(input, entry !== undefined)) related.add(name);
+        corrector?.count(measureEntry(input), input.kind === 'other' && isPrompt(input));
         if (entry === undefined) return;
         previousAt = getEntryTime(entry) ?? previousAt;
-        if (!isInconclusive(entry)) lastAt = Math.max(lastAt, previousAt ?? 0);
         if (isAlwaysUsed(entry)) withLines.add(name);
-        emit({ entry, log: name, origin: getOrigin(input), at: previousAt });
+        const located = { entry, log: name, origin: getOrigin(input), at: previousAt };
+        corrector?.add(located, previousAt, toClockReading(entry, input.source, files === undefined));
       };
     });
   let read: SourcesRead;
@@ -167,6 +190,7 @@ export async function* readServerLog(
     ...read,
     ...counts,
     lastAt,
+    jumps,
     fileOrigins,
     related: [...related],
     hasJournal: sources.some(({ name, unit }) => unit !== undefined && read.names.includes(name)),
@@ -191,6 +215,24 @@ const parseEvent = (line: OtherLine, units: readonly string[]): ServiceEvent | u
   parseSupervisorEvent(line) ?? parseServiceEvent(line, units);
 
 const getEntryTime = (entry: LocatedEntry['entry']) => ('line' in entry ? entry.line.at : entry.at);
+
+const isPrompt = ({ text, at }: OtherEntry): boolean => at === undefined && isCommandLine(text);
+
+/** Returns the approximate length of the line. */
+function measureEntry(entry: ServerLogEntry): number {
+  if (entry.kind !== 'etcd') return entry.kind === 'other' ? entry.text.length : 0;
+  return entry.line.message.length + sumBy(Object.values(entry.line.fields), ({ length }) => length);
+}
+
+/** etcd and systemd share a clock. A client has its own, because its lines can come from another log of the host. */
+function toClockReading(entry: LocatedEntry['entry'], source: string | undefined, isLocal: boolean): ClockReading {
+  const [clock, isOneHost] = [source ?? '', isLocal || source !== undefined];
+  if (entry.kind === 'etcd') return { clock, isOneHost, line: entry.line };
+  if (entry.kind === 'client' && isOneHost && findClientProgram(entry.line.program)?.managesEtcd)
+    return { clock: `${clock} client`, isOneHost, line: entry.line };
+  const isService = entry.kind === 'other' && entry.program === 'systemd' && isOneHost;
+  return { clock, isOneHost, line: isService ? toLogLine(entry.text, entry.at) : undefined };
+}
 
 const isInconclusive = (entry: LocatedEntry['entry']): boolean =>
   entry.kind === 'host' && (entry.line.report === 'disk' || entry.line.report === 'mention');
