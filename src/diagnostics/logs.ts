@@ -18,7 +18,13 @@ import type { Conclusion, Diagnostic, HostInput } from './diagnostic.ts';
 import { buildApiServerNotes, toApiServerData } from './server-log/api-server.ts';
 import { assessLog, buildLogRows, formatOccurrences, type LogSummaryRow } from './server-log/assess.ts';
 import { listLogClaims } from './server-log/claims.ts';
-import { type LogEvidence, type MemberEvidence, readLogEvidence, slowApiServerKind } from './server-log/evidence.ts';
+import {
+  isUnexplainedSilence,
+  type LogEvidence,
+  type MemberEvidence,
+  readLogEvidence,
+  slowApiServerKind,
+} from './server-log/evidence.ts';
 import { describeServerExit, exitKinds, type ServerExit } from './server-log/exits.ts';
 import { formatExampleLine, formatExitLine } from './server-log/format-line.ts';
 import { invisibleJournal } from './server-log/journal.ts';
@@ -31,8 +37,10 @@ import { dataLostPattern, startPattern } from './server-log/patterns/server.ts';
 import {
   buildLogGapNotes,
   buildLogReadNotes,
+  describeTimeJump,
   findLogEnd,
   isLogFromCluster,
+  isNearLogEnd,
   type LogReadData,
   toLogReadData,
 } from './server-log/read-summary.ts';
@@ -194,6 +202,7 @@ export function concludeLogs(evidence: LogEvidence, context: HostInput, recorded
     },
     notes: [
       ...buildLogGapNotes(read),
+      describeTimeJump(read, (jump) => hasProblemSince(rows, jump.from) && isUnexplainedSilence(jump, members)),
       ...contradictions.flatMap(({ steps = [] }) => steps),
       ...shown.flatMap(buildRowNotes),
       !rows.some(({ pattern, advice }) => pattern === exitKinds.stopped && advice) && adviseOnStop(down),
@@ -227,6 +236,10 @@ export function concludeLogs(evidence: LogEvidence, context: HostInput, recorded
     },
   };
 }
+
+/** Whether a problem was current at that time, or came later. */
+const hasProblemSince = (rows: readonly LogSummaryRow[], at: number): boolean =>
+  rows.some(({ severity, last }) => severity !== 'info' && isNearLogEnd(last, at));
 
 type Assessment = Pick<Conclusion<LogsData>, 'verdict' | 'summary'>;
 

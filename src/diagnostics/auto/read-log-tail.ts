@@ -74,7 +74,9 @@ function findUnloggedExit({ history }: MemberEvidence): LoggedExit | undefined {
 async function findLoggedExit(member: MemberEvidence, location: EtcdLocation): Promise<LoggedExit | undefined> {
   const exits = member.exits.filter(isOwnExit).map(withProbableReason);
   const last = exits.at(-1);
-  const at = last && (await resolveExitTime(last, last === member.finalExit && location.logs !== undefined));
+  const at =
+    last &&
+    (await resolveExitTime(last, last === member.finalExit && !member.hasRestarted && location.logs !== undefined));
   if (last === undefined || at === undefined || at > Date.now() + sameExitMs) return undefined;
   const describe = (exit: ServerExit) => (exit.line ? formatExitLine(exit.line) : shorten(describeServerExit(exit)));
   const isRepeat = (exit: ServerExit) =>
@@ -84,7 +86,7 @@ async function findLoggedExit(member: MemberEvidence, location: EtcdLocation): P
     ...classifyExit(last),
     text: describe(last),
     count: exits.length - 1 - exits.findLastIndex((exit) => !isRepeat(exit)),
-    hasRestarted: member.finalExit === undefined || (await readWalTime(location)) > at + sameExitMs,
+    hasRestarted: member.hasRestarted || (await readWalTime(location)) > at + sameExitMs,
     hitStartLimit: member.exits.at(-1)?.reports.some(({ kind }) => kind === exitKinds.startLimit),
     probe: member.probe,
   };
