@@ -25,14 +25,26 @@ import {
 } from './recording-format.ts';
 
 /** Yields the samples of all files of a recording. Every sample after a missing file carries a notice. */
-export async function* readSamples(path: string, skip?: SkipLine): AsyncGenerator<ClusterSample, void> {
+export async function* readSamples(
+  path: string,
+  skip?: SkipLine,
+  onGap?: OnRecordingGap,
+): AsyncGenerator<ClusterSample, void> {
   let missing = 0;
   for await (const { content, missingBefore } of openRecordingFiles(path)) {
     missing += missingBefore;
-    const notice = `${plural(missing, '# file')} of the recording ${plural(missing, 'is', 'are')} missing`;
-    for await (const sample of readFileSamples(content, skip)) yield missing === 0 ? sample : addNotice(sample, notice);
+    const notice = describeMissingParts(missing);
+    if (missingBefore > 0) onGap?.(`${content.name}: ${describeMissingParts(missingBefore)} before it`);
+    for await (const sample of readFileSamples(content, skip, onGap))
+      yield missing === 0 ? sample : addNotice(sample, notice);
   }
 }
+
+export const describeMissingParts = (count: number): string =>
+  `${plural(count, '# file')} of the recording ${plural(count, 'is', 'are')} missing`;
+
+/** Called if samples are lost, with the name of the file and the reason. */
+export type OnRecordingGap = (text: string) => void;
 
 type SkipLine = (text: string) => boolean;
 
@@ -74,13 +86,18 @@ const addNotice = (sample: ClusterSample, notice: string): ClusterSample => ({
 });
 
 /** In a compressed file each sample is held back until the next, so that the last one can report a truncation. */
-export async function* readFileSamples(content: InputFile, skip?: SkipLine): AsyncGenerator<ClusterSample, void> {
+export async function* readFileSamples(
+  content: InputFile,
+  skip?: SkipLine,
+  onGap?: OnRecordingGap,
+): AsyncGenerator<ClusterSample, void> {
   const { name, formats } = content;
   let parseLine: ((line: RecordedLine) => ClusterSample | undefined) | undefined;
   let pending: ClusterSample | undefined;
   let isTruncated = false;
   const onTruncated = () => {
     isTruncated = true;
+    onGap?.(`${name}: the recording is truncated, so its end is unknown`);
   };
   for await (const line of readRecordedLines(content, onTruncated, skip)) {
     const sample = parseLine?.(line);

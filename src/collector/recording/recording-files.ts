@@ -138,8 +138,8 @@ const maxLineLength = 64 * 1024 * 1024;
 const ignoredLine = /^\s*(?:$|#|\/\/|```)/;
 
 /**
- * Yields the lines of one file. An incomplete last line is ignored, because the recorder stopped there. A truncated
- * compressed file ends with `onTruncated`. Lines for which `skip` returns true are not parsed.
+ * Yields the lines of one file. A file with an incomplete last line, or with truncated compressed data, ends with
+ * `onTruncated`. Lines for which `skip` returns true are not parsed.
  */
 export async function* readRecordedLines(
   { name, head, kind, bytes }: InputFile,
@@ -161,6 +161,7 @@ export async function* readRecordedLines(
     else if (parsedCount === 0)
       throw new NotRecordingError(`${name} line ${number}: ${explainMissingHeader(text, head)}`);
     else if (!isIncomplete) throw new Error(`${name} line ${number}: not JSON: ${damagedLineAdvice}`);
+    else onTruncated?.();
     return value;
   };
   try {

@@ -8,7 +8,13 @@ import { createFileKindError, signatureBytes } from '../../system/input/file-kin
 import { describeFileError, InputError } from '../../system/input/input-error.ts';
 import { getInputName, type InputFile, openInputFiles } from '../../system/input/input-files.ts';
 import { type OpenOptions, standardInput } from '../../system/input/open-file.ts';
-import { decodeTextStream, isText, isTextWithZeros } from '../../system/input/text.ts';
+import {
+  createHoleTest,
+  decodeTextStream,
+  isText,
+  isTextWithZeros,
+  zeroedTextReason,
+} from '../../system/input/text.ts';
 import { sumBy } from '../../util/math.ts';
 import { quoteShellArg } from '../../util/strings.ts';
 import { awaitWithProgress, createProgress, type Progress } from '../diagnostic.ts';
@@ -140,6 +146,8 @@ async function readLog(content: LogContent, origin: WatchedOrigin, signal: Abort
   const { mtimeMs, formats = [] } = content;
   let failure: unknown;
   let endsWithNewline = true;
+  let hasHole = false;
+  const testHole = createHoleTest();
   const collectGarbage = createInputCollection('full');
   async function* readChunks(): AsyncGenerator<Buffer, void> {
     try {
@@ -156,19 +164,28 @@ async function readLog(content: LogContent, origin: WatchedOrigin, signal: Abort
   async function* decodeChunks(): AsyncGenerator<string, void> {
     for await (const chunk of decodeTextStream(readChunks())) {
       if (chunk !== '') endsWithNewline = chunk.endsWith('\n');
+      hasHole = testHole(chunk);
       origin.onText?.(chunk);
       yield chunk;
     }
   }
   // Hold back a truncated line until the next entry shows that it was not the last one.
   let truncated: ServerLogEntry | undefined;
+  let hasEtcdLine = false;
+  let isLastLineCut = false;
   const timeNotes = await readLogEntries(decodeChunks(), origin, (entry) => {
+    hasEtcdLine ||= entry.kind === 'etcd';
+    isLastLineCut = entry.kind === 'etcd' && entry.isTruncated === true;
     if (truncated !== undefined) emit(truncated);
     truncated = entry.kind === 'unparsed' && entry.reason === 'cut' ? entry : undefined;
     if (truncated === undefined) emit(entry);
   });
   const isBeingWritten = !endsWithNewline && formats.length === 0 && Date.now() - (mtimeMs ?? 0) < recentWriteMs;
   if (truncated !== undefined && !isBeingWritten) emit(truncated);
+  if (isLastLineCut && !endsWithNewline && !isBeingWritten)
+    failure ??= new InputError('truncated', 'its last line is truncated');
+  // In a local log, the zeros can be from a power loss long before the period that is read.
+  if (hasHole && hasEtcdLine && !origin.isLocal) failure ??= new InputError('corrupt', zeroedTextReason);
   return { timeNotes, failure };
 }
 

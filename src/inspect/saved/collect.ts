@@ -1,3 +1,4 @@
+import { createHoleTest, zeroedTextReason } from '../../system/input/text.ts';
 import { hasAlarmListName, isLikelySavedOutput, type SavedFile, type SavedText } from './detect.ts';
 
 /** The saved output among the files that were read. */
@@ -21,6 +22,7 @@ export function collectSavedOutput({ name, entry, head }: SavedFile & { readonly
   if (head?.length === 0) addEmptyFile({ name, entry }, scan);
   const saved = { name, entry, text: '', firstLine: 1 };
   let [openLine, isKept] = ['', false];
+  const hasHole = createHoleTest();
   return (raw: string): void => {
     const chunk = raw.replaceAll('\0', '');
     const lines = openLine + chunk;
@@ -35,6 +37,7 @@ export function collectSavedOutput({ name, entry, head }: SavedFile & { readonly
       scan.texts.push(saved);
       scan.charsLeft -= saved.text.length;
     }
+    if (hasHole(raw) && isKept) scan.gaps.add(`${name}: ${zeroedTextReason}`);
     if (isKept) scan.charsLeft -= chunk.length;
     else if (saved.text.length > 2 ** 16) {
       // The text right before the first output is kept, because it can have the command or the start of a page.

@@ -42,6 +42,7 @@ function parseSavedFile({ name, entry, text, firstLine }: SavedText, budget: Bud
   const hasFailure = records.some((record) => record.kind === 'health' && record.error !== '');
   if (!hasFailure && lines.some((line) => line.text === 'Error: unhealthy cluster' && !line.isLog))
     records.push(locateGap('etcdctl reported an unhealthy cluster, but that endpoint is missing'));
+  if (endsInCutRow(lines)) records.push(locateGap('its last line is truncated'));
   const hasOutput = records.some(({ kind }) => kind !== 'client-error');
   if (!isComplete || (rest !== '' && (hasOutput || hasOutputMarker(rest))))
     return [...records, locateGap('it has too many lines to read in full')];
@@ -52,6 +53,14 @@ function parseSavedFile({ name, entry, text, firstLine }: SavedText, budget: Bud
   // Any command can fail with a TLS error.
   const hasRows = records.some(({ kind }) => kind !== 'client-error' && kind !== 'gap');
   return hasRows || (hasOutput && isAboutEtcd(text)) ? records : records.filter(({ kind }) => kind === 'gap');
+}
+
+/** Whether the last line lacks its newline and starts like the row above it, but is too short to be read. */
+function endsInCutRow(lines: readonly PastedLine[]): boolean {
+  const [row, last] = lines.slice(-2);
+  if (row === undefined || !last?.text || last.isLog || !row.text.startsWith(last.text.slice(0, 4))) return false;
+  const countRecords = (line: PastedLine) => [...parsePastedLines([line], '')].length;
+  return countRecords(row) > 0 && countRecords(last) === 0;
 }
 
 type Reading = {

@@ -10,17 +10,23 @@ import {
 } from './input-error.ts';
 import type { ArchiveEntry, OpenOptions } from './open-file.ts';
 
+const blockBytes = 512;
+
 export async function* readTarEntries(
   bytes: AsyncIterable<Buffer>,
   { reportsLinks }: OpenOptions,
 ): AsyncGenerator<ArchiveEntry, void> {
   const [source, archive] = [Readable.from(bytes, { objectMode: false }), extract()];
   let sourceError: unknown;
+  let [readBytes, entriesEnd] = [0, 0];
   source.on('error', (error) => {
     sourceError = error;
     archive.destroy(error);
   });
   source.pipe(archive as unknown as NodeJS.WritableStream);
+  source.on('data', (chunk: Buffer) => {
+    readBytes += chunk.length;
+  });
   const toInputError = (error: unknown) => {
     if (sourceError !== undefined) return sourceError;
     const isTruncated = /unexpected end/i.test((error as Error).message);
@@ -37,13 +43,16 @@ export async function* readTarEntries(
       const chunks = entry[Symbol.asyncIterator]() as AsyncIterator<Buffer>;
       const next = () => chunks.next().catch((error: unknown) => Promise.reject(toInputError(archiveError ?? error)));
       const { type, name, mtime, linkname } = entry.header;
+      entriesEnd = entry.offset + blockBytes + (entry.header.size ?? 0);
       if (reportsLinks) paths.add(resolve('/', name));
-      if (reportsLinks && linkname) links.set(name, resolve('/', type === 'symlink' ? dirname(name) : '', linkname));
+      if (reportsLinks && linkname) links.set(name, resolveLink(name, type, linkname));
       // The iterator has no `return`, so that a reader that stops early does not close the archive.
       if (type === 'file')
         yield { name, mtimeMs: mtime?.getTime(), bytes: { [Symbol.asyncIterator]: () => ({ next }) } };
       while ((await chunks.next()).done !== true);
     }
+    // An archive ends with empty blocks, which tar-stream does not require.
+    if (readBytes < entriesEnd + blockBytes) throw new Error('unexpected end of data');
     const missing = createFailingStream(new InputError('refused', missingTarget));
     for (const [name, target] of links) if (!paths.has(target)) yield { name, mtimeMs: undefined, bytes: missing };
   } catch (error) {
@@ -53,3 +62,6 @@ export async function* readTarEntries(
     archive.destroy();
   }
 }
+
+const resolveLink = (name: string, type: unknown, target: string): string =>
+  resolve('/', type === 'symlink' ? dirname(name) : '', target);

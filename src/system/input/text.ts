@@ -28,6 +28,20 @@ export function isTextWithZeros(head: Buffer): boolean {
   return rest.length >= 64 && !/[^\P{Cc}\t\r\n]/u.test(rest);
 }
 
+export const zeroedTextReason = 'a part of it is zeroed, so lines are lost';
+
+/** Returns a test for each chunk of a text. Zeros at its start lose nothing: logrotate's copytruncate leaves them. */
+export function createHoleTest(): (chunk: string) => boolean {
+  let hasText = false;
+  let hasHole = false;
+  return (chunk) => {
+    // The journal's export format has shorter runs.
+    hasHole ||= chunk.includes('\0') && (hasText ? /\0{8}/ : /[^\0]\0{8}/).test(chunk);
+    hasText ||= /[^\0]/.test(chunk);
+    return hasHole;
+  };
+}
+
 /** Whether a file is UTF-8 or UTF-16, so that decoding needs no guess. */
 export const isUnicode = (bytes: Buffer): boolean => detectEncoding(bytes) !== 'utf-8' || isUtf8(bytes);
 

@@ -17,7 +17,7 @@ import { errorMessage } from '../../../text/errors.ts';
 import { quoteShellArg } from '../../../util/strings.ts';
 import { formatDayTime } from '../../../util/time.ts';
 
-export { readFileSamples, readSamples } from '../../../collector/recording/read-samples.ts';
+export { describeMissingParts, readFileSamples, readSamples } from '../../../collector/recording/read-samples.ts';
 
 export type RecordingPart = ReportPart & { readonly path: string; readonly latency: KnownLatency };
 

@@ -14,6 +14,7 @@ import { createFailingStream, describeFileError } from '../../../system/input/in
 import type { InputFile } from '../../../system/input/input-files.ts';
 import { decodeText, isText } from '../../../system/input/text.ts';
 import { shorten } from '../../../text/shorten.ts';
+import { getOrCreate } from '../../../util/collections.ts';
 import type { LogReader } from './log-part.ts';
 import type { RecordingPart } from './recording-part.ts';
 import type { SavedJsonReport } from './report-part.ts';
@@ -73,6 +74,7 @@ export function createTextReaders(paths: readonly string[]): TextReaders {
   const diskPaths = new Map<string, string>();
   const [used, unread] = [new Set<string>(), new Set<string>()];
   const recordings = new Map<string, { readonly part: RecordingPart; readonly number: number }>();
+  const partNumbers = new Map<string, Set<number>>();
   const reports: SavedJsonReport[] = [];
   let logReader: LogReader | undefined;
   const addUnread = (text: string) => void (unread.size < maxUnread && unread.add(shorten(text)));
@@ -85,9 +87,10 @@ export function createTextReaders(paths: readonly string[]): TextReaders {
       const report = await readReport(file, origin);
       return typeof report === 'string' ? addUnread(report) : void reports.push(report);
     }
+    if (!origin.isNamed) getOrCreate(partNumbers, own.run, () => new Set()).add(own.number);
     // The last part of a rotated recording has its end.
     if (own.number < (earlier?.number ?? 0)) return;
-    const { part, error } = await readRecording(file, origin);
+    const { part, error } = await readRecording(file, origin, addUnread);
     if (part !== undefined) recordings.set(own.run, { part, number: own.number });
     if (error !== undefined) addUnread(error);
   };
@@ -146,6 +149,13 @@ export function createTextReaders(paths: readonly string[]): TextReaders {
     async finish() {
       const log = await logReader?.finish();
       for (const gap of [...(log?.read.failures ?? []), ...scan.gaps]) addUnread(formatStep(gap));
+      for (const [run, numbers] of partNumbers) {
+        const missing = Math.max(...numbers) - Math.min(...numbers) + 1 - numbers.size;
+        if (missing > 0)
+          addUnread(
+            `${recordings.get(run)?.part.path ?? paths[0]}: ${(await import('./recording-part.ts')).describeMissingParts(missing)}`,
+          );
+      }
       return {
         log,
         recordings: [...recordings.values()].map(({ part }) => part),
@@ -176,10 +186,13 @@ function identifyOwnFile({ name, head }: InputFile): OwnFile | undefined {
   return { kind: 'recording', run: readNumber('run') ?? name, number: Number(readNumber('part') ?? 1) };
 }
 
-async function readRecording(file: InputFile, { path, isNamed }: FileOrigin) {
+async function readRecording(file: InputFile, { path, isNamed }: FileOrigin, onGap: (text: string) => void) {
   const { assessRecording, readFileSamples, readSamples } = await import('./recording-part.ts');
   // A regular file can have rotated parts next to it.
-  const samples = isNamed && file.mtimeMs !== undefined ? readSamples(path) : readFileSamples(file);
+  const samples =
+    isNamed && file.mtimeMs !== undefined
+      ? readSamples(path, undefined, onGap)
+      : readFileSamples(file, undefined, onGap);
   return assessRecording(samples, file.name, path);
 }
 

@@ -1,5 +1,5 @@
 import { basename } from 'node:path';
-import { readSamples } from '../../../collector/recording/read-samples.ts';
+import { type OnRecordingGap, readSamples } from '../../../collector/recording/read-samples.ts';
 import { createMonitor, screenOptions } from '../../../model/monitor.ts';
 import type { ClusterSample } from '../../../model/sample/sample.ts';
 import { createPeriod } from '../../../model/timeline/period/period.ts';
@@ -10,7 +10,7 @@ import { dayMs, formatDayTime, formatIsoTime, resolveTimeOfDay } from '../../../
 import { readConfigFile } from '../../options/config-file.ts';
 import type { TimeOrClock } from '../../options/parsers.ts';
 import { readThresholds } from '../../options/thresholds.ts';
-import { print } from '../../process/standard-output.ts';
+import { print, printError } from '../../process/standard-output.ts';
 import { openProgress } from '../progress.ts';
 import { findTimeInRecording, readRecordingTime } from './recording-time.ts';
 
@@ -34,7 +34,8 @@ export async function runReportCommand(path: string, flags: ReportFlags): Promis
   const builder = createPeriod(from);
   const collectGarbage = createGarbageCollection();
   let nextAt: number | undefined;
-  for await (const sample of readWithProgress(path)) {
+  const gaps: string[] = [];
+  for await (const sample of readWithProgress(path, (text) => gaps.push(text))) {
     if (sample.at > to) {
       nextAt = sample.at;
       break;
@@ -46,7 +47,8 @@ export async function runReportCommand(path: string, flags: ReportFlags): Promis
   const period = builder.result();
   if (period === undefined) throw noSampleError(path, monitor.latest?.at, nextAt);
   await print(renderPeriodReport(period, flags.output, basename(path)));
-  return 0;
+  for (const gap of gaps) printError(`the report is incomplete: ${gap}`);
+  return gaps.length === 0 ? 0 : 3;
 }
 
 /** A time of day means its first occurrence in the recording, or after a `--from` that has a date. */
@@ -61,11 +63,11 @@ async function resolveRange(path: string, flags: ReportFlags): Promise<{ readonl
   return { from: await resolve(from, '--from'), to: await resolve(to, '--to') };
 }
 
-async function* readWithProgress(path: string): AsyncGenerator<ClusterSample> {
+async function* readWithProgress(path: string, onGap: OnRecordingGap): AsyncGenerator<ClusterSample> {
   const progress = openProgress();
   let count = 0;
   try {
-    for await (const sample of readSamples(path)) {
+    for await (const sample of readSamples(path, undefined, onGap)) {
       if (count % 100 === 0) progress.show(`reading the recording: ${formatDayTime(sample.at)} ...`);
       count += 1;
       yield sample;
