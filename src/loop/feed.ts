@@ -82,10 +82,10 @@ export const maxResponseMs = 2000;
 
 /** A file is read as fast as possible. */
 export const createReplayFeed =
-  (recording: string | Source, close: () => void = () => {}): OpenFeed =>
+  (recording: string | Source, close: () => void = () => {}, onGap?: (text: string) => void): OpenFeed =>
   async () => {
     const { readSamples } = await import('../collector/recording/read-samples.ts');
-    const replay = typeof recording === 'string' ? readSamples(recording) : recording;
+    const replay = typeof recording === 'string' ? readSamples(recording, undefined, onGap) : recording;
     return {
       source: { [Symbol.asyncIterator]: () => readWithUsageErrors(replay) },
       setInterval: () => {},

@@ -43,7 +43,8 @@ async function replay(path: string, options: ReplayOptions, checkedMs: number | 
     }
   };
   let samples = 0;
-  for await (const sample of (await createReplayFeed(path)()).source) {
+  const gaps: string[] = [];
+  for await (const sample of (await createReplayFeed(path, undefined, (text) => gaps.push(text))()).source) {
     if (sample.at > (options.until ?? Number.POSITIVE_INFINITY)) {
       if (samples > 0) break;
       throw new UsageError('--at', `the recording starts at ${formatIsoTime(sample.at)}`, 'choose a later time');
@@ -61,7 +62,7 @@ async function replay(path: string, options: ReplayOptions, checkedMs: number | 
     if (tail.length < samples && monitor.latest) older.update(monitor.latest);
   }
   const view = monitor.latest;
-  return { view, samples, hasOlderProblem: view !== undefined && listDatedProblems(view).some(older.has) };
+  return { view, samples, gaps, hasOlderProblem: view !== undefined && listDatedProblems(view).some(older.has) };
 }
 
 /** Tracks the problems that were there when the tail began, until they have been absent for `settleMs`. */

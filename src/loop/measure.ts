@@ -20,7 +20,12 @@ type MeasureOptions = MonitorOptions & {
   readonly onSample?: ((samples: number, isExtended: boolean) => void) | undefined;
 };
 
-export type SampledView = { readonly view: ClusterView | undefined; readonly samples: number };
+export type SampledView = {
+  readonly view: ClusterView | undefined;
+  readonly samples: number;
+  /** Why a recording lacks samples. */
+  readonly gaps?: readonly string[] | undefined;
+};
 
 export type SamplingExtension = {
   readonly isNeeded: (view: ClusterView) => boolean;

@@ -130,3 +130,14 @@ test.each([
   expect(monitor.newest).toBe(count);
   expect(readFileSync(path, 'utf8')).toContain(time);
 });
+
+test.each([['report'], ['check', '--replay']])(
+  '%s reads a truncated recording, and exits with 3',
+  async (...command) => {
+    writeFileSync(join(cwd, 'cut.ndjson.gz'), readFileSync(short).subarray(0, -100));
+    const { code, stdout, stderr } = await runProgram([...command, 'cut.ndjson.gz'], { cwd });
+    expect(stdout).toMatch(/^(?:Writes never stopped|HEALTHY)/);
+    expect(stderr).toContain('the recording is truncated');
+    expect(code).toBe(3);
+  },
+);

@@ -204,8 +204,12 @@ async function measureReplay(path: string, until: number | undefined, settings: 
   return measureRecording(path, { ...settings, until }).finally(progress.clear);
 }
 
-async function printResult(context: CheckSetup, { view, samples }: SampledView, report: Reporter) {
-  if (view !== undefined) return report(...prepareReport(context, view, samples));
+async function printResult(context: CheckSetup, { view, samples, gaps = [] }: SampledView, report: Reporter) {
+  for (const gap of gaps) printError(gap);
+  if (view !== undefined) {
+    const exitCode = await report(...prepareReport(context, view, samples));
+    return exitCode === 0 && gaps.length > 0 ? 3 : exitCode;
+  }
   const { flags, plan, settings } = context;
   const from = describeOrigin(plan, flags, { view, samples });
   const attempt = { at: Date.now(), windowSeconds: settings.windowSeconds, from, once: flags.once };
