@@ -1,6 +1,8 @@
+import { isCommandLine } from '../../inspect/saved/line-kinds.ts';
 import { getOrCreate } from '../../util/collections.ts';
+import { sumBy } from '../../util/math.ts';
 import { readMemberId } from './members.ts';
-import type { LogLine } from './parse/log-entry.ts';
+import type { LogLine, ServerLogEntry } from './parse/log-entry.ts';
 
 /**
  * A break in the timestamps of a log. `from` and `to` are the times on both sides, and `end` is that of the log's last
@@ -64,7 +66,8 @@ const maxInput = { lines: 20_000, chars: 8_000_000 };
  */
 export function createClockCorrector<Entry>(emit: (entry: Entry, at: number | undefined) => void) {
   const clocks = new Map<string, Clock>();
-  const seen = new Set<string>();
+  /** The length of the first message at each time, which recognizes a repeated line. */
+  const seen = new Map<number, number>();
   let held: Held<Entry>[] | undefined = [];
   let [index, inputLines, inputChars] = [0, 0, 0];
   let hasPrompt = false;
@@ -77,9 +80,8 @@ export function createClockCorrector<Entry>(emit: (entry: Entry, at: number | un
   const track = ({ clock: name, isOneHost }: ClockReading, line: LogLine, at: number): void => {
     if (clocks.size >= maxClocks && !clocks.has(name)) return;
     const clock = getOrCreate(clocks, name, () => createClock(isOneHost));
-    const key = `${at} ${line.message.length}`;
-    const isSeparate = hasPrompt || seen.has(key);
-    if (held !== undefined) seen.add(key);
+    const isSeparate = hasPrompt || seen.get(at) === line.message.length;
+    if (held !== undefined && !seen.has(at)) seen.set(at, line.message.length);
     const edge = readEdge(line, at, index);
     for (const ordering of clock.orderings) extendOrdering(ordering, edge, at - (clock.previous ?? at), isSeparate);
     clock.previous = at;
@@ -88,10 +90,11 @@ export function createClockCorrector<Entry>(emit: (entry: Entry, at: number | un
 
   return {
     /** Must be called for every line of the input. */
-    count(chars: number, isPrompt: boolean): void {
+    count(input: ServerLogEntry): void {
+      hasPrompt ||= input.kind === 'other' && input.at === undefined && isCommandLine(input.text);
+      if (held === undefined) return;
       inputLines += 1;
-      inputChars += chars;
-      hasPrompt ||= isPrompt;
+      inputChars += measureEntry(input);
       if (inputLines > maxInput.lines || inputChars > maxInput.chars) release();
     },
     add(entry: Entry, at: number | undefined, reading: ClockReading): void {
@@ -107,6 +110,12 @@ export function createClockCorrector<Entry>(emit: (entry: Entry, at: number | un
       return jumps;
     },
   };
+}
+
+/** Returns the approximate length of the line. */
+function measureEntry(entry: ServerLogEntry): number {
+  if (entry.kind !== 'etcd') return entry.kind === 'other' ? entry.text.length : 0;
+  return entry.line.message.length + sumBy(Object.values(entry.line.fields), ({ length }) => length);
 }
 
 const createClock = (isOneHost: boolean): Clock => ({

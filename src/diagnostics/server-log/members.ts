@@ -60,7 +60,7 @@ export function createMemberTracker() {
       if (line === undefined) return previous;
       const { fields, message } = line;
       const start = message.startsWith('etcdserver: ') ? legacyStart.exec(message) : null;
-      const name = message === 'starting an etcd server' ? fields.name : undefined;
+      const name = message === 'starting an etcd server' ? fields.name : legacyName.exec(message)?.[1];
       const rejectedId = line.level === 'fatal' ? bootstrapped.exec(fields.error ?? message)?.[1] : undefined;
       const writer = identify(identify(previous, 'name', name), 'id', readMemberId(line) ?? start?.[1] ?? rejectedId);
       setCluster(writer, fields['cluster-id'] ?? start?.[2], line.at);
@@ -87,6 +87,7 @@ export function readMemberId({ fields }: LogLine): string | undefined {
 }
 
 const legacyStart = /^etcdserver: (?:re)?starting member ([0-9a-f]+) in cluster ([0-9a-f]+)/;
+const legacyName = /^(?:embed|etcdserver): name = (\S+)$/;
 const bootstrapped = /member ([0-9a-f]{1,16}) has already been bootstrapped/;
 
 /** Merges writers that are known to be the same member. */

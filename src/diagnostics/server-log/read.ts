@@ -1,8 +1,6 @@
-import { isCommandLine } from '../../inspect/saved/line-kinds.ts';
 import { formatStep } from '../../model/core/step.ts';
 import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { getOrCreate } from '../../util/collections.ts';
-import { sumBy } from '../../util/math.ts';
 import { dayMs } from '../../util/time.ts';
 import type { HostContext, LogSelection, Progress } from '../diagnostic.ts';
 import { type ClockReading, createClockCorrector, type TimeJump } from './clock-steps.ts';
@@ -161,7 +159,7 @@ export async function* readServerLog(
       return (input) => {
         const entry = select(withSupervisorTime(input));
         if (!related.has(name) && isRelatedLine(input, entry !== undefined)) related.add(name);
-        corrector?.count(measureEntry(input), input.kind === 'other' && isPrompt(input));
+        corrector?.count(input);
         if (entry === undefined) return;
         previousAt = getEntryTime(entry) ?? previousAt;
         if (isAlwaysUsed(entry)) withLines.add(name);
@@ -215,14 +213,6 @@ const parseEvent = (line: OtherLine, units: readonly string[]): ServiceEvent | u
   parseSupervisorEvent(line) ?? parseServiceEvent(line, units);
 
 const getEntryTime = (entry: LocatedEntry['entry']) => ('line' in entry ? entry.line.at : entry.at);
-
-const isPrompt = ({ text, at }: OtherEntry): boolean => at === undefined && isCommandLine(text);
-
-/** Returns the approximate length of the line. */
-function measureEntry(entry: ServerLogEntry): number {
-  if (entry.kind !== 'etcd') return entry.kind === 'other' ? entry.text.length : 0;
-  return entry.line.message.length + sumBy(Object.values(entry.line.fields), ({ length }) => length);
-}
 
 /** etcd and systemd share a clock. A client has its own, because its lines can come from another log of the host. */
 function toClockReading(entry: LocatedEntry['entry'], source: string | undefined, isLocal: boolean): ClockReading {

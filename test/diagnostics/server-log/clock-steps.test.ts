@@ -80,6 +80,14 @@ describe('the clock was not stepped', () => {
   ])('%s', async (_, lines, verdict) => expect(await judge(lines)).toMatchObject({ verdict, hasStep: false }));
 });
 
+const makeTextStart = (hour: string, name: string, id: string): string[] =>
+  [
+    'etcdmain: etcd Version: 3.4.23',
+    `embed: name = ${name}`,
+    `etcdserver: restarting member ${id} in cluster 7`,
+    'embed: ready to serve client requests',
+  ].map((message) => `2025-03-04 ${hour}:00:01.000000 I | ${message}\n`);
+
 describe('an exit', () => {
   const crashed = [...makeRun(0, 100), makeCrash(101)];
   const unnamed = [makeLogLine(0, 'starting an etcd server', { name: 'cp-1' }), makeCrash(1)];
@@ -89,6 +97,14 @@ describe('an exit', () => {
     ["another member's warnings", [...unnamed, probe]],
     ["another member's requests", [...crashed, makeRoutineLine(4000)]],
     ['the requests of a member with an ID, if the crashed one had none', [...unnamed, makeOwnLine(4000, 'c3')]],
+    [
+      "another member's start in the text format",
+      [
+        ...makeTextStart('10', 'cp-1', 'a1'),
+        '2025-03-04 10:00:02.000000 C | etcdserver: out of luck\n',
+        ...makeTextStart('11', 'cp-3', 'c3'),
+      ],
+    ],
     ["another member's start", [...crashed, ...makeRun(4000, 4100, 'c3')]],
     ['a start that has not finished', [...crashed, makeLogLine(4000, 'starting an etcd server', { name: 'cp-a1' })]],
   ])('is not over after %s', async (_, lines) => expect((await judge(lines)).verdict).toBe('critical'));
