@@ -225,7 +225,7 @@ test.each([
   ['```yaml\netcd:\n  user: a\n```', 'line 1: this is a Markdown code fence'],
   ['etcd:\n  user: {{ user }}', 'line 2: a key is not a string: fill in the template'],
   ['etcd: {}\n---\nview: {}', 'line 3: a second document starts here'],
-  ['view: &a { panes: *a }', 'no anchor has that name'],
+  ['view: &a { panes: *a }', 'line 1: aliases expand to more than 2 MiB'],
 ])('rejects %j', (text, refusal) => expect(captureError(text)).toContain(refusal));
 
 describe('the file', () => {

@@ -23,7 +23,7 @@ test.each([
   [
     '01-oom-killed-journal.log',
     1,
-    /^CRIT logs: OOM killed once; also: start not finished, systemd's restart counter is at 4; the process/,
+    /^CRIT logs: OOM killed once; also: start not finished, systemd's restart counter is at 4; the log ends with etcd down; the process/,
   ],
   [
     '01-removed-flag-journal.log',
