@@ -4,6 +4,7 @@ import type { Connection } from '../collector/transport/connection.ts';
 import type { OpenFeed } from '../loop/feed.ts';
 import type { DistributionId } from '../model/commands/distributions.ts';
 import type { ConnectionSettings } from '../model/commands/etcdctl.ts';
+import type { IgnorableReason } from '../model/core/option-values.ts';
 import type { Thresholds } from '../model/metrics/thresholds.ts';
 import { toSnakeCase } from '../util/snake-case.ts';
 import type { DaemonSettings } from './daemon.ts';
@@ -25,13 +26,14 @@ export type DaemonConfig = {
   };
   readonly openFeed: OpenFeed;
   readonly thresholds: Thresholds | undefined;
+  readonly ignoredReasons?: readonly IgnorableReason[] | undefined;
   readonly outputs: OutputsConfig;
   /** Reads the settings again. Rejects with a UsageError if they are invalid. */
   readonly reload: () => Promise<DaemonConfig>;
 };
 
-export function toDaemonSettings({ settings, thresholds, plan }: DaemonConfig): DaemonSettings {
-  return { ...settings, thresholds, distribution: plan.distribution, connection: plan.connection };
+export function toDaemonSettings({ settings, thresholds, ignoredReasons, plan }: DaemonConfig): DaemonSettings {
+  return { ...settings, thresholds, ignoredReasons, distribution: plan.distribution, connection: plan.connection };
 }
 
 export const getDaemonNodeName = (): string => process.env.NODE_NAME || hostname();
@@ -51,6 +53,7 @@ type ConfigPart = {
 /** Each of these also covers the settings of the same part name, which count as changed only if they change it. */
 const computedParts: readonly ConfigPart[] = [
   { name: 'thresholds', select: ({ thresholds }) => thresholds ?? null },
+  { name: 'ignore', select: ({ ignoredReasons }) => ignoredReasons ?? null },
   { name: 'connection', select: ({ plan }) => plan },
   { name: 'outputs', select: ({ outputs }) => outputs },
   { name: 'backups', select: toBackupWatch },

@@ -27,7 +27,8 @@ import {
 import { formatRunbookLink, type RunbookPage } from './state/runbook-url.ts';
 import type { ServeSettings } from './state/settings.ts';
 
-export type DaemonSettings = ServeSettings & Pick<MonitorOptions, 'thresholds' | 'distribution' | 'connection'>;
+export type DaemonSettings = ServeSettings &
+  Pick<MonitorOptions, 'thresholds' | 'ignoredReasons' | 'distribution' | 'connection'>;
 
 export type DaemonOptions = {
   readonly settings: DaemonSettings;
@@ -155,8 +156,9 @@ function buildMonitor(settings: DaemonSettings, getLocalId: () => string | undef
   return createMonitor({ ...toMonitorOptions(settings), memberSamples, alertDelay: 'outlast-window', getLocalId });
 }
 
-function toMonitorOptions({ windowSeconds, thresholds, rules, distribution, connection }: DaemonSettings) {
-  return { windowSeconds, thresholds, rules, distribution, connection };
+function toMonitorOptions(settings: DaemonSettings) {
+  const { windowSeconds, thresholds, ignoredReasons, rules, distribution, connection } = settings;
+  return { windowSeconds, thresholds, ignoredReasons, rules, distribution, connection };
 }
 
 /** Enough for one hour of a seven-member cluster. Intervals below 4 seconds get less, to bound memory. */

@@ -9,7 +9,7 @@ import { evaluateChecks } from './checks/evaluate-checks.ts';
 import { createCommands } from './commands/commands.ts';
 import type { DistributionId } from './commands/distributions.ts';
 import type { ConnectionSettings } from './commands/etcdctl.ts';
-import type { RulesOption } from './core/option-values.ts';
+import type { IgnorableReason, RulesOption } from './core/option-values.ts';
 import { defaultWindowSeconds } from './core/option-values.ts';
 import { createHistory } from './history/history.ts';
 import type { Moment } from './history/moment.ts';
@@ -31,6 +31,8 @@ import type { ClusterView } from './view/view.ts';
 
 export type MonitorOptions = {
   readonly thresholds?: Thresholds | undefined;
+  /** The refusals of the drain gate that the user accepts. */
+  readonly ignoredReasons?: readonly IgnorableReason[] | undefined;
   /** A rule set that replaces the built-in checks. */
   readonly rules?: RulesOption | undefined;
   /** Evaluation interval of a rule set. Defaults to 30, and is never longer than a one-off check waits. */
@@ -84,7 +86,7 @@ const createListLog = <T>() =>
 
 /** The monitor never reads a clock: all times come from the samples. */
 export function createMonitor(options: MonitorOptions): Monitor & Appendable {
-  const { thresholds } = options;
+  const { thresholds, ignoredReasons } = options;
   const rules = options.rules === 'etcdoc' ? undefined : options.rules;
   // Checks can run on any moment. Rules must see every sample in order, so their results are kept.
   const evaluateRules = rules && createRuleEvaluator(getRuleSet(rules), options.rulesStepSeconds);
@@ -119,7 +121,8 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
 
   function deriveView(moment: Moment, earlierCauses: readonly Cause[]): ClusterView {
     const number = moment.sampleNumber;
-    const facts = deriveFacts(moment, windowSeconds, { getLevels, thresholds, latency: latencies.at(number)?.value });
+    const latency = latencies.at(number)?.value;
+    const facts = { ...deriveFacts(moment, windowSeconds, { getLevels, thresholds, latency }), ignoredReasons };
     const commands = createCommands(options.distribution, options.connection, facts);
     const currentAlerts = alertsAt(number);
     // Checks get the previous sample's alerts, because this sample's alerts depend on their findings.

@@ -117,7 +117,7 @@ export function createCheckCommand(): Command {
     )
     .option('--wait <time>', 'with --can-drain, wait up to this long for a yes, such as 10m', asSeconds(1)('--wait'))
     .option('--write-test', 'with --can-drain, send test writes that change nothing, to verify the disks')
-    .addOption(createIgnoreOption('with --can-drain, accept'))
+    .addOption(createIgnoreOption('with --can-drain, '))
     .addOption(upgradeTo)
     .option('--backups <dir>', 'with --upgrade-to, the snapshot directory (default: discovered)')
     .option('-v, --verbose', 'show all details and the result of every check')

@@ -106,6 +106,7 @@ export const buildConfigSchema = (customMetrics: readonly CustomMetricRef[]) => 
   const names = customMetrics.map(({ name }) => name);
   return z.strictObject({
     etcd: z.strictObject(buildGroupShape('etcd')).nullish(),
+    drain: z.strictObject(buildGroupShape('drain')).nullish(),
     metrics: z.strictObject(optional(names, customMetricSchema)).nullish(),
     thresholds: thresholdsSchema(customMetrics).nullish(),
     serve: z.strictObject({ ...buildGroupShape('serve'), ...outputs }).nullish(),

@@ -19,7 +19,14 @@ import {
   findConnection,
   readConnectionSettings,
 } from './read-connection.ts';
-import { type FlagValues, getFlagName, parseSetting, type RawConnection, readSettings } from './read-settings.ts';
+import {
+  type FlagValues,
+  getFlagName,
+  parseSetting,
+  type RawConnection,
+  readIgnoredReasons,
+  readSettings,
+} from './read-settings.ts';
 import { checkKeyPair } from './readable-files.ts';
 import { connectionKeys, type DaemonKey, daemonKeys } from './settings.ts';
 import type { ConnectionFlags } from './shared-flags.ts';
@@ -41,6 +48,7 @@ export async function readDaemonConfig(
   const { raw, thresholds, config } = await readConnectionSettings(flags);
   const outputs: OutputsConfig = Object.fromEntries(outputIds.map((key) => [key, config?.serve?.[key]]));
   const settings = await runDeferredReads(() => readServeSettings(flags, process.env, config));
+  const ignoredReasons = readIgnoredReasons({}, process.env, config);
   const startSettings = previous?.startSettings ?? settings;
   const isUnedited = previous && connectionKeys.every((key) => raw[key]?.value === previous.raw[key]?.value);
   const plan = isUnedited
@@ -64,7 +72,7 @@ export async function readDaemonConfig(
   const enrich = autoDiagnose(0, toBackupWatch({ settings, thresholds }));
   const openFeed = createLiveFeed(createConnector(daemonPlan), settings.intervalSeconds, { enrich });
   const reload = () => readDaemonConfig(flags, { raw, plan, startSettings });
-  return { settings, plan: daemonPlan, openFeed, thresholds, outputs, reload };
+  return { settings, plan: daemonPlan, openFeed, thresholds, ignoredReasons, outputs, reload };
 }
 
 /** The unit's drop-in names /var/lib/etcd, but the packages of Debian and Red Hat keep their data one level below. */

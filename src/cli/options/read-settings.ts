@@ -1,4 +1,5 @@
 import type { Command } from 'commander';
+import type { IgnorableReason } from '../../model/core/option-values.ts';
 import { toSnakeCase } from '../../util/snake-case.ts';
 import type { Environment } from '../process/environment.ts';
 import type { Config } from './parse-config.ts';
@@ -76,6 +77,13 @@ export function parseSetting<Key extends SettingKey>(
   const parse = setting.parser?.(raw[key]?.from ?? 'default');
   return (text === undefined || parse === undefined ? text : parse(text)) as SettingValue<(typeof allSettings)[Key]>;
 }
+
+/** The refusals of the drain gate that the user accepts. */
+export const readIgnoredReasons = (
+  flags: FlagValues<'ignore'>,
+  env: Environment,
+  config: Config | undefined,
+): readonly IgnorableReason[] | undefined => parseSetting(readSettings(['ignore'], flags, env, config), 'ignore');
 
 export function getFlagName(key: SettingKey): string {
   const { flag = '' }: SettingDefinition = allSettings[key];

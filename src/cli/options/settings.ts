@@ -9,6 +9,7 @@ import {
   toSettingName,
 } from '../../daemon/state/settings.ts';
 import type { CheckId } from '../../model/core/check-id.ts';
+import { type IgnorableReason, ignorableReasons } from '../../model/core/option-values.ts';
 import type { MetricId } from '../../model/metrics/registry.ts';
 import { toSnakeCase } from '../../util/snake-case.ts';
 import {
@@ -113,6 +114,18 @@ const connectionSettings = {
   noNodes: { flag: '--no-nodes', help: 'do not read Kubernetes nodes', parser: asBoolean, default: 'false' },
 } as const satisfies Record<string, SettingSpec>;
 
+const asReasons: SettingParser<readonly IgnorableReason[]> = (from) => (text) =>
+  asList(asEnum(ignorableReasons))(from)(text.replace(/\s+/g, ','));
+
+/** Only `check` and `drain-ready` have the flag. `top` and `serve` read the variable and the config key. */
+const drainSettings = {
+  ignore: {
+    flag: '--ignore <reason>',
+    help: 'accept a refusal that names this reason, such as volatile-storage',
+    parser: asReasons,
+  },
+} as const satisfies Record<string, SettingSpec>;
+
 /** The daemon cannot import the parsers, so its rows name a type instead. */
 const parsersByType: {
   readonly [Type in keyof SettingTypes]: (row: DaemonSetting) => SettingParser<SettingTypes[Type]>;
@@ -137,7 +150,11 @@ const daemonSpecs = Object.fromEntries(
 ) as Record<DaemonKey, SettingSpec>;
 
 /** Flags, variables, config keys and help are all generated from these definitions. */
-export const allSettings = { ...addConfigKeys('etcd', connectionSettings), ...addConfigKeys('serve', daemonSpecs) };
+export const allSettings = {
+  ...addConfigKeys('etcd', connectionSettings),
+  ...addConfigKeys('drain', drainSettings),
+  ...addConfigKeys('serve', daemonSpecs),
+};
 
 export type SettingValue<Spec> =
   | (Spec extends { readonly parser: (from: string) => (text: string) => infer T } ? T : string)

@@ -1,9 +1,8 @@
 import { Command, Option } from 'commander';
-import { ignorableReasons } from '../../model/core/option-values.ts';
 import { addHelp, configureHelp, setBriefDescription } from './help.ts';
-import { asEnum, asList } from './parsers.ts';
+import { asEnum } from './parsers.ts';
 import { addFlags, type FlagValues, getFlagName } from './read-settings.ts';
-import { type ConnectionKey, connectionKeys } from './settings.ts';
+import { allSettings, type ConnectionKey, connectionKeys } from './settings.ts';
 
 /** Commander stores `--no-expand` as `expand: false`, and `--no-nodes` and `--no-kubeconfig` likewise. */
 export type ConnectionFlags = FlagValues<ConnectionKey> & {
@@ -92,8 +91,5 @@ export const createFailOnOption = (): Option =>
     .argParser(asEnum(['warning', 'critical'])('--fail-on'))
     .default('critical');
 
-/** The flag can be repeated, and takes a comma-separated list. */
-export const createIgnoreOption = (prefix: string): Option =>
-  new Option('--ignore <reason>', `${prefix} a refusal that names this reason, such as latency`).argParser(
-    (text, earlier: readonly string[] = []) => [...earlier, ...asList(asEnum(ignorableReasons))('--ignore')(text)],
-  );
+export const createIgnoreOption = (prefix = ''): Option =>
+  new Option(allSettings.ignore.flag, prefix + allSettings.ignore.help);

@@ -22,7 +22,7 @@ const kindByPlaceholder: Readonly<Record<string, TextKind>> = {
 /** Derives the kind from the placeholder, as in `--cacert <file>`. */
 export const getFlagKind = (flag = ''): TextKind => kindByPlaceholder[flag.split(' ').at(-1) ?? ''] ?? 'text';
 
-export const isListFlag = (flag = ''): boolean => /<(urls|kinds)>$/.test(flag);
+export const isListFlag = (flag = ''): boolean => /<(urls|kinds|reason)>$/.test(flag);
 
 /**
  * Returns undefined for empty input, which counts as unset. Errors omit the input, which can be secret. `configFile` is

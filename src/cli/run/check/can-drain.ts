@@ -1,7 +1,6 @@
 import { applyProbe, listRemainingMembers, probeWrites, type WriteProbe } from '../../../actions/write-probe.ts';
 import { createMemberClients } from '../../../collector/transport/member-clients.ts';
 import type { SamplingExtension } from '../../../loop/measure.ts';
-import type { IgnorableReason } from '../../../model/core/option-values.ts';
 import { timings } from '../../../model/core/timings.ts';
 import {
   assessDrains,
@@ -37,7 +36,6 @@ export type DrainFlags = {
   /** Seconds. */
   readonly wait?: number | undefined;
   readonly writeTest?: boolean | undefined;
-  readonly ignore?: readonly IgnorableReason[] | undefined;
   readonly output: 'text' | 'json';
 };
 
@@ -47,10 +45,10 @@ const repeatProgressMs = 30_000;
 
 /** `check --can-drain`: decides how long to keep sampling, and prints the answer. `true` names the local member. */
 export function createDrainCheck(name: string | true, flags: DrainFlags, plan: ConnectionPlan) {
-  const { wait, writeTest, ignore, output } = flags;
+  const { wait, writeTest, output } = flags;
   const isAll = name === 'all';
   function assess(view: ClusterView): DrainAssessment[] {
-    const drains = assessDrains({ ...view, ignoredReasons: ignore }, plan.distribution, plan.connection);
+    const drains = assessDrains(view, plan.distribution, plan.connection);
     if (name !== true) return selectDrainsByName(drains, name);
     const [local, ...others] = view.members.filter(({ sample }) => isOnThisHost(sample));
     return others.length > 0 ? [] : drains.filter(({ memberId }) => memberId === local?.id);

@@ -35,6 +35,7 @@ import {
 import { UsageError } from '../../../text/errors.ts';
 import type { ConnectionPlan } from '../../options/connection-plan.ts';
 import { autoDiagnose, createConnector, readConnection } from '../../options/read-connection.ts';
+import { type FlagValues, readIgnoredReasons } from '../../options/read-settings.ts';
 import type { ConnectionFlags } from '../../options/shared-flags.ts';
 import { print, printError } from '../../process/standard-output.ts';
 import { version } from '../../process/version.ts';
@@ -46,6 +47,7 @@ import type { UpgradeFlags } from './upgrade-to.ts';
 
 export type CheckFlags = ConnectionFlags &
   DrainFlags &
+  FlagValues<'ignore'> &
   UpgradeFlags & {
     readonly window: number;
     /** Set by an alias such as `member list`. It is not a flag. */
@@ -156,11 +158,12 @@ async function createContext(flags: CheckFlags): Promise<CheckSetup> {
   if (flags.backups !== undefined && (flags.upgradeTo === undefined || flags.replay !== undefined))
     throw new UsageError('--backups', 'it needs --upgrade-to on a live cluster', 'remove it');
   const isMaintenance = flags.canDrain !== undefined || flags.upgradeTo !== undefined;
-  const { plan, thresholds } = await readConnection(flags, { isMaintenance, needsOnlyMetrics: true });
+  const { plan, thresholds, config } = await readConnection(flags, { isMaintenance, needsOnlyMetrics: true });
   const windowSeconds = flags.quick ? 0 : flags.window;
   const settings: MonitorOptions = {
     windowSeconds,
     thresholds,
+    ignoredReasons: readIgnoredReasons(flags, process.env, config),
     distribution: plan.distribution,
     connection: plan.connection,
     rules: flags.rules,

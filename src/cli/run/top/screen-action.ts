@@ -4,7 +4,7 @@ import { changesCluster } from '../../../actions/model/steps.ts';
 import { type MakePlan, prepareAction } from '../../../actions/run-action.ts';
 import type { Connection } from '../../../collector/transport/connection.ts';
 import type { AskUser } from '../../../model/core/consent.ts';
-import type { ActionId } from '../../../model/core/option-values.ts';
+import type { ActionId, IgnorableReason } from '../../../model/core/option-values.ts';
 
 type ScreenAction = {
   readonly id: ActionId;
@@ -12,17 +12,18 @@ type ScreenAction = {
   readonly signal: AbortSignal;
   readonly ask: AskUser;
   readonly connection: Connection;
+  readonly ignoredReasons: readonly IgnorableReason[] | undefined;
   /** Adds a completed step to the events and the recording. */
   readonly onStepDone: (text: string) => void;
 };
 
 export async function* runScreenAction(request: ScreenAction): AsyncGenerator<ActionEvent> {
-  const { id, memberId, signal, ask, connection, onStepDone } = request;
+  const { id, memberId, signal, ask, connection, ignoredReasons, onStepDone } = request;
   const entry = screenActions.find((action) => action.id === id);
   if (entry === undefined) throw new Error(`there is no action ${id} here`);
   const makePlan: MakePlan = (view, disk) => {
     const target = view.members.find((member) => member.id === memberId);
-    return entry.plan(view, target, disk);
+    return entry.plan({ ...view, ignoredReasons }, target, disk);
   };
   const prepared = await prepareAction(makePlan, connection, signal);
   yield { kind: 'planned', planned: 'plan' in prepared ? prepared.plan : prepared };

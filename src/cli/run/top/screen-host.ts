@@ -105,7 +105,9 @@ export function createScreenHost(options: ScreenHostOptions): ScreenHost {
         session.mark({ at: Date.now(), text });
         session.control((feed) => feed.sampleNow());
       };
-      const run = runScreenAction({ id, memberId, signal, ask, connection: await connect(), onStepDone });
+      const ignoredReasons = options.monitor.latest?.ignoredReasons;
+      const connection = await connect();
+      const run = runScreenAction({ id, memberId, signal, ask, connection, ignoredReasons, onStepDone });
       yield* trackRun(run, true, signal);
     },
     async waitForCleanup() {

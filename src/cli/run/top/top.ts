@@ -25,6 +25,7 @@ import { detectTerminal, type TerminalSetup } from '../../../ui/terminal.ts';
 import { pickSettingsFile } from '../../options/config-file.ts';
 import type { ConnectionPlan } from '../../options/connection-plan.ts';
 import { autoDiagnose, createConnector, readConnection } from '../../options/read-connection.ts';
+import { readIgnoredReasons } from '../../options/read-settings.ts';
 import type { ConnectionFlags } from '../../options/shared-flags.ts';
 import { print, printError } from '../../process/standard-output.ts';
 import { shouldUseColor } from '../color.ts';
@@ -84,6 +85,7 @@ async function runMonitor(flags: TopFlags, report?: ReportFile): Promise<number>
     ...screenOptions,
     windowSeconds,
     thresholds,
+    ignoredReasons: readIgnoredReasons({}, process.env, config),
     rules: flags.rules,
     distribution,
     connection,
