@@ -177,7 +177,7 @@ export function createDrainReadyCommand(): Command {
       'with --wait, also accept a restart after this time or age, such as 10m',
       asTimeOrAge('--since'),
     )
-    .addOption(createIgnoreOption('accept').conflicts(['wait', 'release']))
+    .addOption(createIgnoreOption().conflicts(['wait', 'release']))
     .option('--timeout <time>', 'maximum time to wait, in seconds or with a unit', asSeconds(1)('--timeout'), 1800);
   return configureAction(command, async () => (await load()).runDrainReady, {
     examples: [

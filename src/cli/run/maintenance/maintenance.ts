@@ -5,13 +5,15 @@ import { reportNoResponse } from '../../../actions/model/preconditions.ts';
 import { planRescue } from '../../../actions/model/rescue.ts';
 import { planCompaction, planMoveLeader, planSnapshot } from '../../../actions/model/single-step.ts';
 import type { MakePlan } from '../../../actions/run-action.ts';
-import type { ActionId, IgnorableReason } from '../../../model/core/option-values.ts';
+import type { ActionId } from '../../../model/core/option-values.ts';
 import type { KnownAlarm } from '../../../model/sample/alarms.ts';
 import { selectMembersByName } from '../../../model/view/members/members.ts';
 import type { ClusterView, MemberView } from '../../../model/view/view.ts';
 import { assertCanCreateFile } from '../../../system/atomic-file.ts';
 import { describeWriteError, UsageError } from '../../../text/errors.ts';
+import type { Config } from '../../options/parse-config.ts';
 import { createConnector, readConnection } from '../../options/read-connection.ts';
+import { readIgnoredReasons } from '../../options/read-settings.ts';
 import type { ActionFlags } from '../../options/shared-flags.ts';
 import { writeData } from '../../process/standard-output.ts';
 import { runActionCommand } from './action-command.ts';
@@ -25,7 +27,7 @@ export const runMoveLeader = (to: string | undefined, flags: ActionFlags): Promi
 export type DrainReadyFlags = ActionFlags & {
   readonly wait?: boolean | undefined;
   readonly release?: boolean | undefined;
-  readonly ignore?: readonly IgnorableReason[] | undefined;
+  readonly ignore?: string | undefined;
   readonly timeout: number;
   /** Milliseconds since the epoch. */
   readonly since?: number | undefined;
@@ -35,13 +37,14 @@ export type DrainReadyFlags = ActionFlags & {
 export function runDrainReady(name: string, flags: DrainReadyFlags, command: Command): Promise<number> {
   const { wait = false, timeout, since } = flags;
   if (since !== undefined && !wait) throw new UsageError('--since', 'it applies only with --wait', 'add --wait');
-  return connectAndRun('drain-ready', flags, (view) => {
+  return connectAndRun('drain-ready', flags, (view, _disk, _clusterFlags, config) => {
+    const ignoredReasons = readIgnoredReasons(flags, process.env, config);
     const member = resolveMember(view, name);
     if (member === undefined) return reportNoResponse(view);
     if (flags.release === true) return planRelease(member);
     if (wait)
       return planWaitForRestart(view, member, timeout, since, command.getOptionValueSource('timeout') !== 'default');
-    return planDrainReady({ ...view, ignoredReasons: flags.ignore }, member, timeout, flags.yes === true);
+    return planDrainReady({ ...view, ignoredReasons }, member, timeout, flags.yes === true);
   });
 }
 
@@ -98,16 +101,18 @@ export const runDisarm = (alarms: readonly KnownAlarm[], flags: ActionFlags): Pr
 async function connectAndRun(
   action: ActionId,
   flags: ActionFlags,
-  makePlan: (...args: [...Parameters<MakePlan>, clusterFlags: string]) => ReturnType<MakePlan>,
+  makePlan: (
+    ...args: [...Parameters<MakePlan>, clusterFlags: string, config: Config | undefined]
+  ) => ReturnType<MakePlan>,
   overrides: Pick<Parameters<typeof runActionCommand>[1], 'options' | 'isStdoutData'> = {},
 ): Promise<number> {
-  const { plan } = await readConnection(flags, { isMaintenance: true });
+  const { plan, config } = await readConnection(flags, { isMaintenance: true });
   const connection = await createConnector(plan)();
   const { envFlags = '' } = plan.connection;
   return runActionCommand(flags, {
     action,
     connection,
-    makePlan: (view, disk) => makePlan(view, disk, envFlags),
+    makePlan: (view, disk) => makePlan(view, disk, envFlags, config),
     ...overrides,
   });
 }
