@@ -51,8 +51,8 @@ export function startRecording(cluster: LabCluster, options: RecordingOptions) {
 function omitTmpfs(sample: ClusterSample): ClusterSample {
   const members = sample.members.map((member) => {
     const { host } = member;
-    if (host?.startFiles?.volatileData?.storage !== 'memory') return member;
-    return { ...member, host: { ...host, startFiles: { ...host.startFiles, volatileData: undefined } } };
+    if (!host?.startFiles?.volatileFiles?.every(({ storage }) => storage === 'memory')) return member;
+    return { ...member, host: { ...host, startFiles: { ...host.startFiles, volatileFiles: undefined } } };
   });
   return { ...sample, members };
 }

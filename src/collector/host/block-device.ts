@@ -66,6 +66,22 @@ export function listDeviceLayers(device: BlockDevice): readonly BlockDevice[] {
 export const listPhysicalDisks = (device: BlockDevice): readonly string[] =>
   listDeviceLayers(device).flatMap(({ name, lowerDevices }) => (lowerDevices.length === 0 ? [name] : []));
 
+const memoryTypes = ['tmpfs', 'ramfs', 'devtmpfs', 'rootfs'];
+
+/** Whether a mount is a memory file system, or has only RAM disks and files in memory below it. */
+export function isInMemory(host: HostFiles, mount: MountInfo): boolean {
+  if (memoryTypes.includes(mount.type)) return true;
+  // The path of a loop device's file is one of the host.
+  const mounts = readProcessMounts(host, 1);
+  const isRamDisk = (name: string): boolean => {
+    const file = readAttribute(host, `${name}/loop/backing_file`);
+    const backingType = file && findMountForPath(mounts, file)?.type;
+    return /^z?ram\d/.test(name) || memoryTypes.includes(backingType ?? '');
+  };
+  const device = findBlockDevice(host, mounts, mount);
+  return device ? listPhysicalDisks(device).every(isRamDisk) : /^\/dev\/z?ram\d/.test(mount.source);
+}
+
 /** Returns no mounts if permission is denied. */
 export const readProcessMounts = (host: HostFiles, pid: number | 'self'): readonly MountInfo[] =>
   parseMounts(host.text(`/proc/${pid}/mountinfo`) ?? '');

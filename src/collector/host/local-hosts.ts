@@ -6,6 +6,7 @@ import { listHangs } from '../../system/guarded-fs/guarded-fs.ts';
 import { shorten } from '../../text/shorten.ts';
 import { getOrCreate } from '../../util/collections.ts';
 import { isDue } from '../../util/time.ts';
+import { openHost } from '../discovery/host-files.ts';
 import { hasNoAddress } from '../discovery/visibility.ts';
 import { type LocalConnection, toDataLocation } from '../wal/local-connection.ts';
 import { type CachedRead, createCachedRead } from './cached-read.ts';
@@ -30,6 +31,7 @@ import {
 } from './process-stats.ts';
 import { watchStartFiles } from './start-files.ts';
 import { toStartFlags } from './start-flags.ts';
+import { findFilesInMemory } from './volatile-files.ts';
 import { getDataDir, watchNextStart } from './watch-settings.ts';
 
 /** What is cached about one run of a local member. */
@@ -83,9 +85,13 @@ export function createLocalHosts(connection: Partial<LocalConnection>, addNode?:
   };
 
   const inspectStartFiles = (sample: ClusterSample, run: LocalRun) => {
-    if (run.process === undefined) return undefined;
     const cache = getCache(run);
-    cache.startFiles ??= createCachedRead(inspectEverySeconds, watchStartFiles(host, run.process));
+    const watchFiles = () => {
+      const readByProcess = run.process && watchStartFiles(host, run.process);
+      return async () => (await readByProcess?.()) ?? (cache.disk && findFilesInMemory(openHost(), cache.disk));
+    };
+    if (run.process === undefined && cache.disk === undefined) return undefined;
+    cache.startFiles ??= createCachedRead(inspectEverySeconds, watchFiles());
     return cache.startFiles.refresh(sample);
   };
 
@@ -115,7 +121,6 @@ export function createLocalHosts(connection: Partial<LocalConnection>, addNode?:
     const etcdStats = current && {
       etcdStartSeconds: current.startTicks / ticksPerSecond,
       ...(member.statusError && !hasResponded(member) && { etcdProcess: readProcessState(host, current.pid) }),
-      ...(startFiles && { startFiles }),
       // These are counters, which a single status-only poll cannot use.
       ...(!sample.members.every(isScrapeSkipped) &&
         readStallStats(host.polled, current, {
@@ -125,7 +130,8 @@ export function createLocalHosts(connection: Partial<LocalConnection>, addNode?:
     };
     const nextStart = cache.nextStart?.get();
     const deviceStats = cache.disk && readDeviceStats(host.polled, cache.disk);
-    return { ...machine, ...etcdStats, ...cache.space?.get(), ...deviceStats, ...(nextStart && { nextStart }) };
+    const start = { ...(startFiles && { startFiles }), ...(nextStart && { nextStart }) };
+    return { ...machine, ...etcdStats, ...cache.space?.get(), ...deviceStats, ...start };
   };
 
   /** `/debug/vars` is not read from a member whose metrics come from another port, which is usual for the local one. */
@@ -142,10 +148,10 @@ export function createLocalHosts(connection: Partial<LocalConnection>, addNode?:
     await runs.update(sample);
     const local = runs.list();
     if (local.length === 0) return sample;
+    await Promise.all(local.map(([id, run]) => measureSpace(sample, id, run)));
     // Status-only polls read no metrics, and skip this too.
     if (!sample.members.every(isScrapeSkipped))
       await Promise.all(local.map(([, run]) => inspectStartFiles(sample, run)));
-    await Promise.all(local.map(([id, run]) => measureSpace(sample, id, run)));
     // Members that are inspected together share their reads.
     await Promise.all(local.map(([id, run]) => inspectSettings(sample, id, run)));
     devices ??= listNetworkDevices(host);

@@ -95,7 +95,7 @@ function* findSockets(addresses: readonly TcpAddress[]): Generator<string> {
 }
 
 const ownsSocket = (host: HostFiles, pid: number, sockets: readonly string[]): boolean =>
-  readOpenFiles(host, pid).some((file) => sockets.includes(file));
+  readDescriptors(host, pid).some(({ path }) => sockets.includes(path));
 
 const dnsTimeoutMs = 300;
 
@@ -108,13 +108,18 @@ async function resolveLocalUrls(urls: readonly string[]) {
 const maxDescriptors = 2000;
 
 /** Returns paths in the mount namespace of the process, or none if permission is denied. */
-export const listOpenFiles = (host: HostFiles, pid: number): readonly string[] => [...readOpenFiles(host, pid)];
+export const listOpenFiles = (host: HostFiles, pid: number): readonly string[] =>
+  listDescriptors(host, pid).map(({ path }) => path);
 
-function* readOpenFiles(host: HostFiles, pid: number): Generator<string> {
+export type Descriptor = { readonly fd: string; readonly path: string };
+
+export const listDescriptors = (host: HostFiles, pid: number): readonly Descriptor[] => [...readDescriptors(host, pid)];
+
+function* readDescriptors(host: HostFiles, pid: number): Generator<Descriptor> {
   const descriptors = host.list(`/proc/${pid}/fd`).toSorted((a, b) => Number(a) - Number(b));
   for (const fd of descriptors.slice(0, maxDescriptors)) {
-    const file = host.readLink(`/proc/${pid}/fd/${fd}`);
-    if (file !== undefined) yield file;
+    const path = host.readLink(`/proc/${pid}/fd/${fd}`);
+    if (path !== undefined) yield { fd, path };
   }
 }
 

@@ -1,17 +1,14 @@
-import { dirname, join, resolve } from 'node:path';
-import { type CaFile, caFlags, type StartFiles, type VolatileData } from '../../model/sample/host-sample.ts';
+import { resolve } from 'node:path';
+import { type CaFile, caFlags, type StartFiles } from '../../model/sample/host-sample.ts';
 import { toVariableName } from '../../model/sample/next-start.ts';
 import { type DeferredRequests, runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
-import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
-import { findMountForPath, type MountInfo } from '../../system/mount-table.ts';
 import { readTrustedCas } from '../../system/pem/pem-files.ts';
 import { shorten } from '../../text/shorten.ts';
 import { readFlags } from '../discovery/command-line.ts';
 import { type HostFiles, openHost } from '../discovery/host-files.ts';
 import { openProcessRoot, readEtcdEnvironment } from '../discovery/processes.ts';
-import { readProcessMounts } from './block-device.ts';
-import { listOpenFiles } from './member-process.ts';
 import { type ProcessStat, readProcessStart } from './process-stats.ts';
+import { findOpenDataFiles, findVolatileFiles } from './volatile-files.ts';
 
 /** Returns a function that inspects the files that etcd needs at its next start, skipping unreadable ones. */
 export function watchStartFiles(host: HostFiles, process: ProcessStat): () => Promise<StartFiles | undefined> {
@@ -19,41 +16,13 @@ export function watchStartFiles(host: HostFiles, process: ProcessStat): () => Pr
   const requests: DeferredRequests = new Map();
   return async () => {
     caReaders ??= await openCaFiles(host, process).catch(() => []);
-    const openFiles = listOpenFiles(host, process.pid);
-    const walFiles = openFiles.filter((path) => /\/[0-9a-f]{16}-[0-9a-f]{16}\.wal( \(deleted\))?$/.test(path));
-    const databases = openFiles.filter((path) => /\/member\/snap\/db( \(deleted\))?$/.test(path));
-    // Older WAL files are purged in normal operation.
-    const newestWal = walFiles.toSorted().at(-1);
-    if (newestWal === undefined) return undefined;
-    const mounts = readProcessMounts(host, process.pid);
-    let volatileData: VolatileData | undefined;
-    for (const file of [...databases, newestWal]) {
-      const storage = await classifyStorage(host, process.pid, mounts, file);
-      volatileData ??= storage && { storage, path: shorten(dirname(file).replace(/\/member\/(snap|wal)$/, '')) };
-    }
+    const openFiles = findOpenDataFiles(host, process.pid);
+    if (openFiles === undefined) return undefined;
+    const volatileFiles = await findVolatileFiles(host, process.pid, openFiles);
     const readers = caReaders;
     const caFiles = await runDeferredReads(() => readers.flatMap((read) => read() ?? []), requests);
-    return { volatileData, caFiles };
+    return { ...(volatileFiles.length > 0 && { volatileFiles }), caFiles };
   };
-}
-
-async function classifyStorage(host: HostFiles, pid: number, mounts: readonly MountInfo[], file: string) {
-  const path = file.replace(/ \(deleted\)$/, '');
-  // A snapshot from the leader replaces the open database, so the "(deleted)" suffix alone is no proof.
-  if (path !== file && (await guardedFs.exists(join(host.root, `proc/${pid}/root`, path))) === false) return 'deleted';
-  const mount = findMountForPath(mounts, path);
-  if (mount === undefined) return undefined;
-  // A mount shared with etcdoc or init means a sandbox such as a CI job, or an appliance with a persistent overlay.
-  const isShared = (point: string) =>
-    [readProcessMounts(host, 'self'), readProcessMounts(host, 1)].some((table) => {
-      const other = findMountForPath(table, point);
-      return other?.device === mount.device && other.root === mount.root;
-    });
-  if (mount.root.includes('/kubernetes.io~empty-dir/')) return isShared(path) ? undefined : 'empty-dir';
-  if (mount.type === 'tmpfs' || mount.type === 'ramfs') return 'memory';
-  if (mount.type !== 'overlay' && mount.type !== 'fuse.fuse-overlayfs') return undefined;
-  // A bind mount from an overlay is a volume of a nested container, and outlives that container.
-  return mount.root !== '/' || isShared('/') ? 'root-overlay' : 'overlay';
 }
 
 type CaReader = () => CaFile | undefined;

@@ -113,17 +113,25 @@ export const startFlagsSchema = z.object({
   hasExperimental: z.boolean().optional(),
 } satisfies FieldSchemas<StartFlags>);
 
-const volatileData = z.object({ storage: z.enum(volatileStorages), path: zText } satisfies FieldSchemas<VolatileData>);
+const volatileData = z.object({
+  storage: z.enum(volatileStorages),
+  path: zText,
+  isWal: z.boolean().optional(),
+} satisfies FieldSchemas<VolatileData>);
 const caFile = z.object({
   flag: z.enum(caFlags),
   path: zText,
   notAfter: zTime,
   change: z.enum(['extended', 'replaced']).optional(),
 } satisfies FieldSchemas<CaFile>);
-const startFiles = z.object({
-  volatileData: volatileData.optional(),
+const startFileFields = {
+  volatileFiles: z.array(volatileData).max(volatileStorages.length).readonly().optional(),
   caFiles: z.array(caFile).max(caFlags.length).readonly().optional(),
-} satisfies FieldSchemas<StartFiles>);
+} satisfies FieldSchemas<StartFiles>;
+/** Recordings up to 0.19 have a single `volatileData`. */
+const startFiles = z
+  .object({ ...startFileFields, volatileData: volatileData.optional() })
+  .transform(({ volatileData: only, ...files }): StartFiles => (only ? { ...files, volatileFiles: [only] } : files));
 
 const forcedStart = z
   .object({

@@ -37,6 +37,7 @@ export const ignorableReasons = [
   'node-readiness',
   'cordons',
   'storage',
+  'volatile-storage',
   'files',
   'unit',
   'peer-certificates',

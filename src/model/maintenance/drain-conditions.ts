@@ -64,6 +64,7 @@ export const drainConditions: readonly Row[] = [
   { id: 'cordons', group: 'Kubernetes' },
   { id: 'service', group: 'etcd' },
   { id: 'storage', group: 'next start', isForLearners: true },
+  { id: 'volatile-storage', group: 'next start', isForLearners: true },
   { id: 'files', group: 'next start', isForLearners: true },
   { id: 'unit', group: 'next start', isForLearners: true },
   { id: 'peer-certificates', group: 'next start', isForLearners: true },

@@ -88,8 +88,10 @@ function checkNextStart(member: MemberView, isWanted: (effect: StartFault['effec
   });
 }
 
-/** Entries without an `effect` do not close the gate, because test clusters use such storage on purpose. */
-const storageRisks: Readonly<Record<VolatileData['storage'], { readonly text: string; readonly effect?: string }>> = {
+type Storage = VolatileData['storage'];
+
+/** The storage that loses the data at a restart of etcd or its container. */
+const storageRisks: Readonly<Partial<Record<Storage, { readonly text: string; readonly effect: string }>>> = {
   deleted: {
     text: 'its data files were deleted',
     effect: 'etcd still has them open, and loses the data when it exits.',
@@ -102,14 +104,36 @@ const storageRisks: Readonly<Record<VolatileData['storage'], { readonly text: st
     text: 'its data is in an emptyDir volume',
     effect: 'The data is lost when the pod is evicted or deleted.',
   },
-  memory: { text: 'its data is on tmpfs and does not survive a reboot' },
-  'root-overlay': { text: 'its data is on an overlay that is possibly not persistent' },
 };
 
-function checkStorage({ sample }: MemberView, { members }: Facts): readonly Objection[] {
-  const data = sample.host?.startFiles?.volatileData;
-  if (data === undefined) return [];
-  const { storage, path } = data;
+/** The storage that loses the data with its host. */
+const volatileStorageTexts: Readonly<Partial<Record<Storage, string>>> = {
+  memory: 'is in memory and does not survive a reboot',
+  'root-overlay': 'is on the root overlay, not on a volume',
+};
+
+const listVolatileFiles = ({ sample }: MemberView) => sample.host?.startFiles?.volatileFiles ?? [];
+
+function checkStorage(member: MemberView, facts: Facts): readonly Objection[] {
+  return listVolatileFiles(member).flatMap(({ storage, path }) => {
+    const risk = storageRisks[storage];
+    if (risk === undefined) return [];
+    const evidence = `etcd has its files open in ${path}`;
+    const warning = { check: 'restart-risk', effect: risk.effect, evidence, losesData: true } as const;
+    return { ...no(storage, risk.text, adviseMove(storage, facts)), warning };
+  });
+}
+
+/** Only the drain gate has this rule, because such storage can be deliberate and an upgrade needs no reboot. */
+export function checkVolatileStorage(member: MemberView, facts: Facts): readonly Refusal[] {
+  return listVolatileFiles(member).flatMap(({ storage, path, isWal }) => {
+    const text = volatileStorageTexts[storage];
+    if (text === undefined) return [];
+    return no(storage, `its ${isWal ? 'WAL' : 'data'} (${path}) ${text}`, adviseMove(storage, facts, isWal));
+  });
+}
+
+function adviseMove(storage: Storage, { members }: Facts, isWal = false): string {
   const rebuild =
     members.length > 1
       ? 'replace the member with one on a persistent volume, while all others are healthy (etcdoc rescue member)'
@@ -117,12 +141,8 @@ function checkStorage({ sample }: MemberView, { members }: Facts): readonly Obje
   const fix =
     storage === 'deleted' || storage === 'empty-dir'
       ? rebuild
-      : `stop etcd, copy its data directory to a volume and start it there. If stopping removes the container, ${rebuild}`;
-  const remedy = `Save a snapshot on persistent storage. Then ${fix}`;
-  const { text, effect } = storageRisks[storage];
-  if (effect === undefined) return [toObjection('note', storage, text, remedy)];
-  const evidence = `etcd has its files open in ${path}`;
-  return [{ ...no(storage, text, remedy), warning: { check: 'restart-risk', effect, evidence, losesData: true } }];
+      : `stop etcd, copy its ${isWal ? 'WAL' : 'data'} directory to a volume and start it there. If stopping removes the container, ${rebuild}`;
+  return `Save a snapshot on persistent storage. Then ${fix}`;
 }
 
 /** The CA names of K3s, RKE2 and kOps, which reissue expired certificates when they start. */

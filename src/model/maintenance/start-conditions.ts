@@ -4,7 +4,7 @@ import { isPresent } from '../core/step.ts';
 import type { Facts } from '../view/facts.ts';
 import type { MemberView } from '../view/view.ts';
 import { type ConditionRules, type DrainContext, markUnchecked } from './condition.ts';
-import { explainUnreadLaunch, restartRules } from './restart-risks.ts';
+import { checkVolatileStorage, explainUnreadLaunch, restartRules } from './restart-risks.ts';
 
 const { proof, routineProof, pending } = gateResults;
 
@@ -14,10 +14,11 @@ const subject = 'next start';
 export const startRules = {
   storage: {
     findObjections: ({ facts, member }) => restartRules.storage(member, facts),
-    prove: ({ member }) =>
-      member.sample.host?.startFiles
-        ? routineProof('its data is on persistent storage')
-        : describeUnseen(member, 'its storage is not checked'),
+    prove: ({ member }) => proveStorage(member, 'its data survives a restart of etcd'),
+  },
+  'volatile-storage': {
+    findObjections: ({ facts, member }) => checkVolatileStorage(member, facts),
+    prove: ({ member }) => proveStorage(member, 'its data is not in memory or on a root overlay'),
   },
   files: {
     findObjections: ({ member }) => [
@@ -65,6 +66,9 @@ const describeOtherHost = ({ label }: MemberView): Caveat => ({
 
 const describeUnseen = (member: MemberView, reasonOnHost: string): Caveat =>
   isHostSeen(member) ? markUnchecked(reasonOnHost) : describeOtherHost(member);
+
+const proveStorage = (member: MemberView, reason: string): GateResult =>
+  member.sample.host?.startFiles ? routineProof(reason) : describeUnseen(member, 'its storage is not checked');
 
 /** An edit that no rule objects to is no reason to refuse, but only a start can verify it. */
 function listChanges({ sample: { host } }: MemberView): readonly Caveat[] {

@@ -88,11 +88,17 @@ export const caFlags = ['trusted-ca-file', 'peer-trusted-ca-file'] as const;
 
 /** The files that a running etcd needs at its next start. Paths are those that the process sees. */
 export type StartFiles = {
-  readonly volatileData?: VolatileData | undefined;
+  /** One entry for each kind of storage that holds the database or the WAL. */
+  readonly volatileFiles?: readonly VolatileData[] | undefined;
   readonly caFiles?: readonly CaFile[] | undefined;
 };
 
-export type VolatileData = { readonly storage: (typeof volatileStorages)[number]; readonly path: string };
+export type VolatileData = {
+  readonly storage: (typeof volatileStorages)[number];
+  readonly path: string;
+  /** Only the WAL is on this storage. */
+  readonly isWal?: boolean | undefined;
+};
 
 export type CaFile = {
   readonly flag: (typeof caFlags)[number];

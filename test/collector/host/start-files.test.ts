@@ -28,7 +28,7 @@ test.each([
     text: (path: string) => ({ '/proc/7/mountinfo': etcdMounts, '/proc/self/mountinfo': ownMounts })[path],
   };
   const files = await watchStartFiles(host, { pid: 7, name: 'etcd', startTicks: 0, majorFaults: 0 })();
-  expect(files?.volatileData).toEqual(storage && { storage, path: '/data' });
+  expect(files?.volatileFiles).toEqual(storage && [{ storage, path: '/data' }]);
 });
 
 test('a CA file has changed only if it has a new certificate', async () => {

@@ -204,7 +204,7 @@ const sample: EveryField<ClusterSample> = {
           forced: { kind: 'flag', file: '/etc/unit', option: 'etcd-arg', needsReload: true, isInUnit: true },
         },
         startFiles: {
-          volatileData: { storage: 'overlay', path: '/data' },
+          volatileFiles: [{ storage: 'overlay', path: '/data', isWal: true }],
           caFiles: [{ flag: 'trusted-ca-file', path: '/ca.crt', notAfter: 1_790_000_000_000, change: 'extended' }],
         },
         from: 'http://10.0.0.11:8080/member',

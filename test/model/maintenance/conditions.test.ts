@@ -137,7 +137,7 @@ test.each<[IgnorableReason, Edit[], Cluster]>([
   ['api-servers', [lastApiServer], {}],
   ['node-readiness', [], { b: 'nodeNotReady' }],
   ['cordons', [], { b: 'cordoned' }],
-  ['storage', [editHost({ startFiles: { volatileData: { storage: 'overlay', path: '/data' } } })], {}],
+  ['storage', [editHost({ startFiles: { volatileFiles: [{ storage: 'overlay', path: '/data' }] } })], {}],
   ['files', [editHost({ startFaults: [startFault] })], {}],
   ['unit', [editHost({ startFaults: [{ ...startFault, effect: 'supervisor' }] })], {}],
   ['peer-certificates', [editMembers('c', () => ({ peerTls: { at: 0, state: 'internal-error' } }))], {}],

@@ -38,7 +38,7 @@ const makeCertSample = (
 const makeProbeSample = (state: PeerTlsSample['state']) => ({ peerTls: { at: startTimeMs, state } });
 const makeFilesSample = (startFiles: StartFiles) => ({ host: { upSeconds: 1, startFiles } });
 const makeStorageSample = (storage: VolatileData['storage']) =>
-  makeFilesSample({ volatileData: { storage, path: '/data' } });
+  makeFilesSample({ volatileFiles: [{ storage, path: '/data' }] });
 const makeCaSample = (file: Partial<CaFile>) =>
   makeFilesSample({
     caFiles: [{ flag: 'peer-trusted-ca-file', path: '/ca.crt', notAfter: getTimeInDays(999), ...file }],

@@ -111,7 +111,7 @@ export const causeCases: Readonly<Record<CauseId, readonly Case[]>> = {
     simulateSamples(4, (at) => ({
       c: {
         page: makePage(at),
-        host: makeHostSample(at, {}, { startFiles: { volatileData: { storage: 'overlay', path: '/data' } } }),
+        host: makeHostSample(at, {}, { startFiles: { volatileFiles: [{ storage: 'overlay', path: '/data' }] } }),
       },
     })),
   ],
