@@ -55,7 +55,7 @@ export function openHost(root = '/') {
     },
     stat: (
       hostPath: string,
-    ): (Pick<Stats, 'uid' | 'mode'> & Partial<Pick<Stats, 'size' | 'mtimeMs' | 'ctimeMs'>>) | undefined =>
+    ): (Pick<Stats, 'uid' | 'mode'> & Partial<Pick<Stats, 'gid' | 'size' | 'mtimeMs' | 'ctimeMs'>>) | undefined =>
       orUndefined(() => pickReads(hostPath).stat(path(hostPath))),
     /** Whether a directory has an entry of this name, which can be a dangling symlink. */
     hasEntry: (directory: string, name: string): boolean =>

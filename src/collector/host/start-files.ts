@@ -1,55 +1,85 @@
-import { resolve } from 'node:path';
-import { type CaFile, caFlags, type StartFiles } from '../../model/sample/host-sample.ts';
+import { basename, isAbsolute, join, resolve } from 'node:path';
+import { type CaFile, type ClosedData, caFlags, type StartFiles } from '../../model/sample/host-sample.ts';
 import { toVariableName } from '../../model/sample/next-start.ts';
 import { type DeferredRequests, runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
+import { findFileSystem } from '../../system/guarded-fs/file-systems.ts';
 import { readTrustedCas } from '../../system/pem/pem-files.ts';
 import { shorten } from '../../text/shorten.ts';
 import { readFlags } from '../discovery/command-line.ts';
 import { type HostFiles, openHost } from '../discovery/host-files.ts';
 import { openProcessRoot, readEtcdEnvironment } from '../discovery/processes.ts';
+import { findClosedData, readRestrictedCredentials } from './data-access.ts';
 import { type ProcessStat, readProcessStart } from './process-stats.ts';
 import { findOpenDataFiles, findVolatileFiles } from './volatile-files.ts';
 
 /** Returns a function that inspects the files that etcd needs at its next start, skipping unreadable ones. */
 export function watchStartFiles(host: HostFiles, process: ProcessStat): () => Promise<StartFiles | undefined> {
-  let caReaders: readonly CaReader[] | undefined;
+  let setup: ProcessSetup | undefined;
   const requests: DeferredRequests = new Map();
   return async () => {
-    caReaders ??= await openCaFiles(host, process).catch(() => []);
-    const openFiles = findOpenDataFiles(host, process.pid);
+    const { pid } = process;
+    setup ??= await readProcessSetup(host, process).catch(() => noSetup);
+    const { caReaders, readClosedData } = setup;
+    const openFiles = findOpenDataFiles(host, pid);
     if (openFiles === undefined) return undefined;
-    const volatileFiles = await findVolatileFiles(host, process.pid, openFiles);
-    const readers = caReaders;
-    const caFiles = await runDeferredReads(() => readers.flatMap((read) => read() ?? []), requests);
-    return { ...(volatileFiles.length > 0 && { volatileFiles }), caFiles };
+    const volatileFiles = await findVolatileFiles(host, pid, openFiles);
+    const firstLockedWal = basename(openFiles.walFiles[0]?.path ?? '');
+    const read = (): StartFiles => {
+      const closedData = readClosedData?.(firstLockedWal);
+      return { caFiles: caReaders.flatMap((readCa) => readCa() ?? []), ...(closedData && { closedData }) };
+    };
+    return { ...(volatileFiles.length > 0 && { volatileFiles }), ...(await runDeferredReads(read, requests)) };
   };
 }
 
 type CaReader = () => CaFile | undefined;
 
+/** Readers for the files that the settings of the process name. Call them inside `runDeferredReads`. */
+type ProcessSetup = {
+  readonly caReaders: readonly CaReader[];
+  readonly readClosedData?: ((firstLockedWal: string) => ClosedData | undefined) | undefined;
+};
+
+const noSetup: ProcessSetup = { caReaders: [] };
+
 /** etcd reads its CA files shortly after the process starts. */
 const startupMs = 2000;
 
-async function openCaFiles(host: HostFiles, { pid, name }: ProcessStat): Promise<readonly CaReader[]> {
+async function readProcessSetup(host: HostFiles, { pid, name }: ProcessStat): Promise<ProcessSetup> {
   // A program that embeds etcd has other flags, and creates its CAs after it has started.
-  if (!name.startsWith('etcd')) return [];
+  if (!name.startsWith('etcd')) return noSetup;
   const process = { pid, args: (host.text(`/proc/${pid}/cmdline`) ?? '').split('\0') };
   const [flags, environment] = [readFlags(process.args), readEtcdEnvironment(host, process)];
-  if (environment === undefined) return [];
+  if (environment === undefined) return noSetup;
   const files = await runDeferredReads(() => openProcessRoot(openHost(host.root), process));
-  const toAbsolute = (path: string) => resolve(host.readLink(`/proc/${pid}/cwd`) ?? '/', path);
+  const cwd = host.readLink(`/proc/${pid}/cwd`) ?? '/';
   let readSetting = (flag: string) => flags[flag] ?? environment[toVariableName(flag)];
   const configFile = readSetting('config-file');
   if (configFile) {
     const { readEtcdConfigFile } = await import('../discovery/evaluate-settings.ts');
-    const config = await runDeferredReads(() => readEtcdConfigFile(files, toAbsolute(configFile)));
+    const config = await runDeferredReads(() => readEtcdConfigFile(files, resolve(cwd, configFile)));
     readSetting = (flag) => (config.state === 'settings' ? config.settings[flag] : undefined);
   }
   const loadedAt = readProcessStart(host, pid) + startupMs;
-  return caFlags.flatMap((flag) => {
+  const caReaders = caFlags.flatMap((flag) => {
     const path = readSetting(flag);
-    return path ? watchCaFile(files, flag, toAbsolute(path), loadedAt) : [];
+    return path ? watchCaFile(files, flag, resolve(cwd, path), loadedAt) : [];
   });
+  // The next start opens these paths, even if the open files have been moved elsewhere.
+  const dataDir = readSetting('data-dir') || `${readSetting('name') || 'default'}.etcd`;
+  const walDir = readSetting('wal-dir');
+  const directories = {
+    dataDir: resolve(cwd, dataDir),
+    walDir: walDir ? resolve(cwd, walDir) : undefined,
+    cwd: isAbsolute(dataDir) ? undefined : cwd,
+  };
+  const credentials = readRestrictedCredentials(host, pid);
+  // A file server can map users, so the owner that it shows does not decide.
+  if (credentials === undefined || (await findFileSystem(join(files.root, directories.dataDir))).isRemote)
+    return { caReaders };
+  const readClosedData = (firstLockedWal: string) =>
+    findClosedData(files, { ...directories, firstLockedWal }, credentials);
+  return { caReaders, readClosedData };
 }
 
 /**

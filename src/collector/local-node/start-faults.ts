@@ -19,6 +19,7 @@ import { listSettingUses } from '../discovery/next-start.ts';
 import { listOtherManifests } from '../discovery/settings-drift.ts';
 import { readUnit } from '../discovery/systemd/read-unit.ts';
 import { readHostYaml } from '../discovery/yaml-values.ts';
+import { findClosedData } from '../host/data-access.ts';
 import { findAddressFaults } from './address-faults.ts';
 import { findDataFaults } from './data-faults.ts';
 import { readSupervisorConfig } from './pending-settings.ts';
@@ -176,14 +177,29 @@ function findUserFaults(context: StartContext): readonly StartFault[] {
   return [{ effect: 'exit', answer: 'no', fact: { kind: 'unknown-user', user, unit: launch.unit?.name ?? '' } }];
 }
 
-/** Groups and ACLs show in the group bits, so a file without those is closed to all but its owner. */
-function findAccessFaults({ host, launch, process }: StartContext, user: string, uid: number): readonly StartFault[] {
+/** `watchStartFiles` checks the data for the user of the running process. */
+function findAccessFaults({ host, launch, process, changes }: StartContext, user: string, uid: number): StartFault[] {
   const { settings } = launch.server;
-  const data = ['', '/member', '/member/wal', '/member/snap/db'].map((path) => `${settings['data-dir']}${path}`);
-  // A process with another owner shows that the unit's user does not apply, as with a user namespace.
   const owner = host.stat(`/proc/${process?.pid}`)?.uid;
-  const closed = [launch.configFile, ...listTlsFiles(settings), ...data].filter(isPresent).find((path) => {
-    const stat = uid > 0 && owner === uid ? host.stat(path) : undefined;
+  if (uid === 0 || owner === undefined) return [];
+  if (owner !== uid) {
+    // If the unit is unchanged, its user does not apply, as with a user namespace.
+    const { 'data-dir': dataDir, 'wal-dir': walDir } = settings;
+    const data =
+      changes.hasNewSettings && dataDir && findClosedData(host, { dataDir, walDir: walDir || undefined }, { uid });
+    if (!data) return [];
+    // The fault is not certain, because a unit can change the owner before it starts etcd.
+    return [
+      {
+        effect: 'exit',
+        answer: 'unknown',
+        fact: { kind: 'closed-data', file: data.file, user, dataDir: data.dataDir },
+      },
+    ];
+  }
+  // Groups and ACLs show in the group bits, so a file without those is closed to all but its owner.
+  const closed = [launch.configFile, ...listTlsFiles(settings)].filter(isPresent).find((path) => {
+    const stat = host.stat(path);
     return (
       stat !== undefined &&
       stat.uid !== uid &&
@@ -191,9 +207,7 @@ function findAccessFaults({ host, launch, process }: StartContext, user: string,
       hasChangedSince(host, path, process?.startedAt ?? 0)
     );
   });
-  if (closed === undefined) return [];
-  const fact: FaultFact = data.includes(closed)
-    ? { kind: 'closed-data', file: closed, user, dataDir: settings['data-dir'] ?? '' }
-    : { kind: 'closed-file', file: closed, user };
-  return [{ effect: 'exit', answer: 'no', fact }];
+  return closed === undefined
+    ? []
+    : [{ effect: 'exit', answer: 'no', fact: { kind: 'closed-file', file: closed, user } }];
 }

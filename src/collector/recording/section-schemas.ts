@@ -3,6 +3,7 @@ import { describeFault } from '../../model/commands/fault-advice.ts';
 import { type FaultFact, faultFields } from '../../model/sample/fault-facts.ts';
 import {
   type CaFile,
+  type ClosedData,
   caFlags,
   type EtcdProcess,
   type HostSample,
@@ -124,7 +125,14 @@ const caFile = z.object({
   notAfter: zTime,
   change: z.enum(['extended', 'replaced']).optional(),
 } satisfies FieldSchemas<CaFile>);
+const closedData = z.object({
+  file: zText,
+  user: zText,
+  dataDir: zText,
+  needsAcl: z.boolean().optional(),
+} satisfies FieldSchemas<ClosedData>);
 const startFileFields = {
+  closedData: closedData.optional(),
   volatileFiles: z.array(volatileData).max(volatileStorages.length).readonly().optional(),
   caFiles: z.array(caFile).max(caFlags.length).readonly().optional(),
 } satisfies FieldSchemas<StartFiles>;

@@ -51,6 +51,9 @@ const findData = (config: string): string =>
 const inspectData = (dataDir: string): string =>
   `Save a snapshot if a member still responds. Then run etcdoc inspect ${quoteShellArg(dataDir)}, which shows how to recover`;
 
+const grantDataAccess = (file: string, user: string, dataDir: string): string =>
+  `Make user ${user} the owner of everything in ${dataDir}, and check the mode of ${file}`;
+
 const describeMove =
   (alternative: string) =>
   ({ listed, address }: FaultNames<'member-moved'>): Wording => ({
@@ -120,8 +123,12 @@ const wordings: Wordings = {
     remedy: `Make ${user} the owner of ${file}`,
   }),
   'closed-data': ({ file, user, dataDir }) => ({
-    text: `${file} is not readable by etcd's user ${user}`,
-    remedy: `Make ${user} the owner of everything in ${dataDir}`,
+    text: `etcd's user ${user} lacks permissions on ${file}`,
+    remedy: grantDataAccess(file, user, dataDir),
+  }),
+  'data-needs-acl': ({ file, user, dataDir }) => ({
+    text: `etcd's user ${user} needs an ACL on ${file}, which is not checked`,
+    remedy: grantDataAccess(file, user, dataDir),
   }),
 
   'no-volume': ({ config }) => ({ text: '--data-dir is not on a volume', remedy: `Correct it in ${config}` }),

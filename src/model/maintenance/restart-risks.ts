@@ -71,7 +71,7 @@ const startEffects: Readonly<Record<StartFault['effect'], string>> = {
 
 /** The faults that `findStartFaults` and the supervisor's state show on the member's host. */
 function checkNextStart(member: MemberView, isWanted: (effect: StartFault['effect']) => boolean): readonly Objection[] {
-  const faults = member.sample.host?.startFaults?.filter(({ effect }) => isWanted(effect)) ?? [];
+  const faults = listStartFaults(member).filter(({ effect }) => isWanted(effect));
   return faults.map(describeFault).map(({ effect, answer, isSilent, text, brief, remedy }) => {
     const objection = toObjection(
       effect === 'peers' ? allowIfPartitioned(member, answer) : answer,
@@ -86,6 +86,14 @@ function checkNextStart(member: MemberView, isWanted: (effect: StartFault['effec
       warning: { check: 'restart-risk', shortReason: brief, effect: outcome, losesData: effect === 'data' },
     };
   });
+}
+
+function listStartFaults({ sample: { host } }: MemberView): readonly StartFault[] {
+  const faults = host?.startFaults ?? [];
+  if (host?.startFiles?.closedData === undefined) return faults;
+  const { needsAcl, ...names } = host.startFiles.closedData;
+  const fact = { kind: needsAcl ? 'data-needs-acl' : 'closed-data', ...names } as const;
+  return [...faults, { effect: 'exit', answer: needsAcl ? 'note' : 'no', fact }];
 }
 
 type Storage = VolatileData['storage'];

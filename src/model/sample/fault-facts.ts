@@ -17,6 +17,7 @@ export const faultFields = {
   'unknown-user': ['user', 'unit'],
   'closed-file': ['file', 'user'],
   'closed-data': ['file', 'user', 'dataDir'],
+  'data-needs-acl': ['file', 'user', 'dataDir'],
   // Data
   'no-volume': ['config'],
   'no-data': ['dataDir', 'config'],

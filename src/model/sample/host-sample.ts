@@ -90,6 +90,7 @@ export const caFlags = ['trusted-ca-file', 'peer-trusted-ca-file'] as const;
 export type StartFiles = {
   /** One entry for each kind of storage that holds the database or the WAL. */
   readonly volatileFiles?: readonly VolatileData[] | undefined;
+  readonly closedData?: ClosedData | undefined;
   readonly caFiles?: readonly CaFile[] | undefined;
 };
 
@@ -98,6 +99,16 @@ export type VolatileData = {
   readonly path: string;
   /** Only the WAL is on this storage. */
   readonly isWal?: boolean | undefined;
+};
+
+/** A data file or directory whose owner and mode do not let etcd's user open it. */
+export type ClosedData = {
+  readonly file: string;
+  readonly user: string;
+  /** The data or WAL directory that it belongs to. */
+  readonly dataDir: string;
+  /** An ACL, which etcdoc cannot read, can still grant the access. */
+  readonly needsAcl?: boolean | undefined;
 };
 
 export type CaFile = {

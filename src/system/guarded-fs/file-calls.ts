@@ -46,9 +46,9 @@ export const threadCalls = {
 };
 
 export function toFileStat(stats: fs.Stats) {
-  const { dev, ino, uid, mode, size, blocks, mtimeMs, ctimeMs, birthtimeMs } = stats;
+  const { dev, ino, uid, gid, mode, size, blocks, mtimeMs, ctimeMs, birthtimeMs } = stats;
   const kind = { isFile: stats.isFile(), isDirectory: stats.isDirectory(), isPipe: stats.isFIFO() };
-  return { dev, ino, uid, mode, size, blocks, mtimeMs, ctimeMs, birthtimeMs, ...kind };
+  return { dev, ino, uid, gid, mode, size, blocks, mtimeMs, ctimeMs, birthtimeMs, ...kind };
 }
 
 /** Throws EISDIR for a directory, and EFTYPE for a pipe or device, whose read could block forever. */

@@ -204,6 +204,7 @@ const sample: EveryField<ClusterSample> = {
           forced: { kind: 'flag', file: '/etc/unit', option: 'etcd-arg', needsReload: true, isInUnit: true },
         },
         startFiles: {
+          closedData: { file: '/data/member', user: 'etcd', dataDir: '/data', needsAcl: true },
           volatileFiles: [{ storage: 'overlay', path: '/data', isWal: true }],
           caFiles: [{ flag: 'trusted-ca-file', path: '/ca.crt', notAfter: 1_790_000_000_000, change: 'extended' }],
         },
