@@ -7,6 +7,7 @@ import { findNewProgram } from '../discovery/settings-drift.ts';
 import { readUnit, type SystemdUnit } from '../discovery/systemd/read-unit.ts';
 import { readProcessStart } from '../host/process-stats.ts';
 import { readSupervisorConfig } from './pending-settings.ts';
+import { listSharedFiles } from './rancher-start.ts';
 import {
   canJudgePath,
   hasChangedSince,
@@ -51,10 +52,15 @@ export function findLaunchChanges(query: ChangeQuery): LaunchChanges {
   const tlsFiles = launch ? listTlsFiles(launch.server.settings) : [];
   const mainPid = Number(unit?.shown.MainPID);
   const supervisedAt = (mainPid > 0 && readProcessStart(host, mainPid)) || (generatedAt ?? startedAt);
+  const tlsReadAt = Math.max(startedAt, (generatedAt ?? 0) + 1);
+  // A restart of etcd alone does not verify an edit of a shared file, and the server itself changes their owner.
+  const shared = (launch ? listSharedFiles(host, launch) : []).filter(
+    (path) => (host.stat(path)?.mtimeMs ?? 0) > (generatedAt ?? startedAt) || hasChangedSince(host, path, tlsReadAt),
+  );
   return {
     settings: generatedAt === undefined ? [...new Set(edited)] : [],
-    tls: select(tlsFiles, Math.max(startedAt, (generatedAt ?? 0) + 1)),
-    supervisor: select(listSupervisorFiles(host, launch, unit), supervisedAt + 1),
+    tls: select(tlsFiles, tlsReadAt),
+    supervisor: [...select(listSupervisorFiles(host, launch, unit), supervisedAt + 1), ...shared],
     hasNewSettings: edited.length > 0,
     // Replacing a symlink changes only its directory.
     hasNewTls: select([...tlsFiles, ...tlsFiles.map(dirname)], startedAt).length > 0,

@@ -38,6 +38,7 @@ import { findTruncatedWal } from './data-faults.ts';
 import { readPodError } from './kubelet-errors.ts';
 import { readSupervisorConfig } from './pending-settings.ts';
 import { probeApiServerClient } from './probe-client.ts';
+import { checkRoomForCopy } from './rancher-start.ts';
 import { canJudgePath, type RunningEtcd, type StartContext } from './start-context.ts';
 import { findStartFaults, toUnreadableFault } from './start-faults.ts';
 import { inspectSupervisor, type ShownUnit, showUnit, startsAtBoot } from './supervisor.ts';
@@ -115,10 +116,12 @@ export function createNodeInspector(connection: LocalConnection, signal: AbortSi
     const unitKey = `${unit?.shown.MainPID} ${unit?.shown.NeedDaemonReload}`;
     if (cache?.unitKey !== unitKey) cache = undefined;
     const isRunning = member !== undefined && hasResponded(member);
-    const [start, supervision, podError] = await Promise.all([
+    const [start, supervision, podError, noRoom] = await Promise.all([
       cache?.start ?? inspectStart(place, query, setup, unit),
       unit && inspectSupervisor(place, unit, isRunning, signal),
       isRunning || !setup.kubeletLog ? undefined : readPodError(host, setup.kubeletLog).catch(() => undefined),
+      // Free space changes without a change of any file, so this result is never cached.
+      checkRoomForCopy(place, setup.next?.configured),
     ]);
     if (canCache && hasPassed(start, setup))
       cache ??= {
@@ -129,7 +132,7 @@ export function createNodeInspector(connection: LocalConnection, signal: AbortSi
         start,
         hasChanged: await trackFileChanges(listReadPaths(), sample.at),
       };
-    const faults = [...(supervision?.faults ?? []), ...start.faults].slice(0, maxFaults);
+    const faults = [...(supervision?.faults ?? []), ...start.faults, noRoom].filter(isPresent).slice(0, maxFaults);
     const bootUnit = unit && { name: shorten(`${unit.unit}.service`), startsAtBoot: startsAtBoot(unit.shown) };
     return {
       apiServer: start.apiServer,

@@ -42,7 +42,7 @@ export type RunningEtcd = {
 export type LaunchChanges = {
   readonly settings: readonly string[];
   readonly tls: readonly string[];
-  /** The units and configs of the kubelet, RKE2, K3s or k0s. */
+  /** The units and configs of the kubelet, RKE2, K3s or k0s, and the files that RKE2 and K3s servers share. */
   readonly supervisor: readonly string[];
   /** These also count changes that the lists omit, such as a generated config or the directory of a symlink. */
   readonly hasNewSettings: boolean;

@@ -54,6 +54,20 @@ const inspectData = (dataDir: string): string =>
 const grantDataAccess = (file: string, user: string, dataDir: string): string =>
   `Make user ${user} the owner of everything in ${dataDir}, and check the mode of ${file}`;
 
+const mebibyte = 2 ** 20;
+
+/** The rounding never understates the missing space. */
+const describeMissingRoom =
+  (condition: string) =>
+  ({ directory, databaseBytes, freeBytes }: FaultNames<'no-room-for-copy'>): Wording => {
+    const needed = Math.ceil(Number(databaseBytes) / mebibyte);
+    const free = Math.floor(Number(freeBytes) / mebibyte);
+    return {
+      text: `its start copies the database (${needed} MiB) to ${directory}${condition}, but only ${free} MiB is free`,
+      remedy: `Free or add at least ${needed - free} MiB of space on the file system of ${directory}`,
+    };
+  };
+
 const describeMove =
   (alternative: string) =>
   ({ listed, address }: FaultNames<'member-moved'>): Wording => ({
@@ -155,6 +169,8 @@ const wordings: Wordings = {
     text: `${directory} is on a read-only file system`,
     remedy: `Check dmesg for disk errors, then make ${mountPoint} writable`,
   }),
+  'no-room-for-copy': describeMissingRoom(''),
+  'no-room-for-fallback': describeMissingRoom(' if its server URL is unreachable'),
 
   'foreign-address': ({ address, flag, config }) => ({
     text: `${address} (--${flag}) is not an address of this host`,

@@ -1,5 +1,6 @@
 const pemFields = ['file', 'role'] as const;
 const pemPairFields = [...pemFields, 'otherFile', 'otherRole'] as const;
+const copyFields = ['directory', 'databaseBytes', 'freeBytes'] as const;
 
 /**
  * The faults that etcdoc can find in the next start of etcd, and the names that it stores for each. `config` is the
@@ -28,6 +29,8 @@ export const faultFields = {
   'not-mounted': ['mountPoint'],
   'not-in-fstab': ['mountPoint'],
   'read-only': ['directory', 'mountPoint'],
+  'no-room-for-copy': copyFields,
+  'no-room-for-fallback': copyFields,
   // Addresses. A server is a node of RKE2 or K3s.
   'foreign-address': ['address', 'flag', 'config'],
   'member-moved': ['listed', 'address'],
