@@ -1,6 +1,7 @@
 import { createMonitor } from '../../src/model/monitor.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import type { Cause, CauseId } from '../../src/model/view/cause.ts';
+import { labIgnoredReasons } from '../cluster/ignored-reasons.ts';
 import type { Expectation } from './fault.ts';
 
 /** The marks in an incident's recording for the start and the end of recovery. */
@@ -21,7 +22,7 @@ export type Detection = {
 
 /** Evaluates live or recorded samples against an expectation. */
 export function createCauseTracker({ cause, precededBy = [], allowsInfo, thresholds }: Expectation) {
-  const monitor = createMonitor({ windowSeconds: 20, thresholds });
+  const monitor = createMonitor({ windowSeconds: 20, thresholds, ignoredReasons: labIgnoredReasons });
   const alarms = new Set<CauseId>();
   let first: CauseId | undefined;
   let detectedAt: number | undefined;

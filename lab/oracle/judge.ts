@@ -8,6 +8,7 @@ import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import { type Diagnosis, getDiagnosis } from '../../src/model/summary/diagnosis.ts';
 import { isUnavailable } from '../../src/model/view/members/member-state.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
+import { labIgnoredReasons } from '../cluster/ignored-reasons.ts';
 import type { FieldDisk } from '../inject/field-disks.ts';
 import { formatUtcTime } from '../samples/watch-recording.ts';
 import { type ClientScene, clientRules } from './client-rules.ts';
@@ -167,7 +168,12 @@ export async function judgeRun(directory: string, disk?: FieldDisk, seed = 1): P
 
 function replayScenes(samples: readonly ClusterSample[], truth: Truth): readonly Scene[] {
   const thresholds: Thresholds = { checks: truth.hasPeerProxies ? { 'peer-rtt-p99': false } : {} };
-  const monitor = createMonitor({ windowSeconds: 60, thresholds, waitsForAlerts: true });
+  const monitor = createMonitor({
+    windowSeconds: 60,
+    thresholds,
+    waitsForAlerts: true,
+    ignoredReasons: labIgnoredReasons,
+  });
   return samples.map((sample) => {
     const { at, members } = sample;
     const view = monitor.push(sample);

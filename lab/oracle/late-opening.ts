@@ -8,6 +8,7 @@ import { getDiagnosis } from '../../src/model/summary/diagnosis.ts';
 import { leaderChangeThreshold } from '../../src/model/view/leadership.ts';
 import type { TimelineEntry } from '../../src/model/view/timeline-entry.ts';
 import { blankView, type ClusterView } from '../../src/model/view/view.ts';
+import { labIgnoredReasons } from '../cluster/ignored-reasons.ts';
 import type { LabCluster } from '../cluster/lab-cluster.ts';
 import { formatUtcTime } from '../samples/watch-recording.ts';
 import { sleep } from '../wait.ts';
@@ -113,7 +114,11 @@ function listInventions(view: ClusterView, entries: readonly TimelineEntry[], tr
 
 export async function replayOpening(file: string, variant: string): Promise<ClusterView> {
   // The proxies between the peers really delay etcd's RTT probes.
-  const monitor = createMonitor({ ...screenOptions, thresholds: { checks: { 'peer-rtt-p99': false } } });
+  const monitor = createMonitor({
+    ...screenOptions,
+    ignoredReasons: labIgnoredReasons,
+    thresholds: { checks: { 'peer-rtt-p99': false } },
+  });
   for await (const sample of readSamples(file)) {
     const past = sample.diagnostics?.past && pastVariants[variant]?.(sample.diagnostics.past);
     monitor.push(past ? { ...sample, diagnostics: { ...sample.diagnostics, past } } : sample);

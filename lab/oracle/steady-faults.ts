@@ -8,6 +8,7 @@ import { createMonitor, screenOptions } from '../../src/model/monitor.ts';
 import { getDiagnosis } from '../../src/model/summary/diagnosis.ts';
 import { startKubernetesLoad, type Workload } from '../clients/kubernetes-load.ts';
 import { startCluster } from '../cluster/cluster.ts';
+import { labIgnoredReasons } from '../cluster/ignored-reasons.ts';
 import type { ClusterOptions } from '../cluster/options.ts';
 import { openHosts } from '../hosts/hosts.ts';
 import { resolveEtcdBinary } from '../servers/binaries.ts';
@@ -129,7 +130,7 @@ const toVerdict = (badge: string, headline: string): string =>
   `${badge} ${headline.replace(/memory on [^:]+/, 'memory').replaceAll(/(?<!cp-)\d[\d.]*/g, 'N')}`;
 
 async function replayVerdict(file: string): Promise<string> {
-  const monitor = createMonitor(screenOptions);
+  const monitor = createMonitor({ ...screenOptions, ignoredReasons: labIgnoredReasons });
   let verdict = '';
   for await (const sample of readSamples(file)) {
     const { badge, headline } = getDiagnosis(monitor.push(sample));

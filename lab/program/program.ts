@@ -19,6 +19,7 @@ import { bundleProgram } from '../../scripts/build/bundle.ts';
 import { buildExecutable } from '../../scripts/build/executable.ts';
 import { embedVersion } from '../../scripts/build/program-options.ts';
 import { resolveBuildVersion } from '../../scripts/build/released-versions.ts';
+import { labIgnoreEnv } from '../cluster/ignored-reasons.ts';
 import { withLock } from '../lock.ts';
 import { refuseInUnitTier } from '../runtime.ts';
 import { embedShortTimings, shortTimings } from './short-timings.ts';
@@ -96,6 +97,7 @@ export async function runProgram(args: readonly string[], options: RunOptions = 
       HOME: '/nonexistent',
       XDG_CONFIG_HOME: '/nonexistent',
       ETCDOC_HOST_ROOT: emptyHost,
+      ...labIgnoreEnv,
       ...options.env,
     },
     stdio: ['ignore', 'pipe', 'pipe'],

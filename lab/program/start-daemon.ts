@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { labIgnoreEnv } from '../cluster/ignored-reasons.ts';
 import { eventually } from '../wait.ts';
 import { resolveProgramCommand } from './program.ts';
 
@@ -59,6 +60,7 @@ export async function startDaemon(
       ...{ HOME: '/nonexistent', XDG_CONFIG_HOME: '/nonexistent', ETCDOC_HOST_ROOT: emptyHost },
       // Disable the wait after a boot, because the test machine might have just booted.
       ETCDOC_BOOT_WAIT: '0',
+      ...labIgnoreEnv,
       ...env,
     },
     stdio: ['ignore', 'pipe', 'pipe'],

@@ -4,6 +4,7 @@ import { createMonitor, type Monitor } from '../../src/model/monitor.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
 import { formatCause } from '../../src/model/view/cause.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
+import { labIgnoredReasons } from '../cluster/ignored-reasons.ts';
 
 /** The window, poll interval and alert delay of each way to run etcdoc. An interval of 0 uses every sample. */
 const watchModes = {
@@ -28,7 +29,7 @@ export async function watchSamples(
   thresholds?: Thresholds,
 ): Promise<WatchResult> {
   const { everySeconds, ...options } = watchModes[mode];
-  const monitor = createMonitor({ ...options, thresholds });
+  const monitor = createMonitor({ ...options, thresholds, ignoredReasons: labIgnoredReasons });
   const notifier = createNotifier(300);
   const views: ClusterView[] = [];
   const lines: { at: number; check: string }[] = [];

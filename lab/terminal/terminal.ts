@@ -1,5 +1,6 @@
 import pty from '@lydell/node-pty';
 import xterm from '@xterm/headless';
+import { labIgnoreEnv } from '../cluster/ignored-reasons.ts';
 import { pickRetryDelayMs, sleep } from '../wait.ts';
 import { drainBeforeClose } from './drain-before-close.ts';
 
@@ -193,7 +194,7 @@ function buildTerminalEnv(
 ): Record<string, string> & { readonly TERM: string } {
   const unwanted = /^(CI|NO_COLOR|FORCE_COLOR|TERM|LANG|LC_|ETCDCTL_|ETCDOC_|SSH_|TMUX|NODE_ENV|VITEST)/;
   const inherited = Object.entries(process.env).filter(([name]) => !unwanted.test(name));
-  const merged = { ...Object.fromEntries(inherited), LANG: 'C.UTF-8', ...extra };
+  const merged = { ...Object.fromEntries(inherited), LANG: 'C.UTF-8', ...labIgnoreEnv, ...extra };
   const defined = Object.entries(merged).filter((entry): entry is [string, string] => entry[1] !== undefined);
   return { TERM: 'xterm-256color', ...Object.fromEntries(defined) };
 }

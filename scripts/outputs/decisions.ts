@@ -1,4 +1,5 @@
 import { createHash } from 'node:crypto';
+import { labIgnoredReasons } from '../../lab/cluster/ignored-reasons.ts';
 import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import { listDrains } from '../../src/model/maintenance/can-drain.ts';
 import { createMonitor, screenOptions } from '../../src/model/monitor.ts';
@@ -10,7 +11,7 @@ export type Digest = { readonly decisions: string; readonly texts: string };
 
 /** Replays a recording through the model of this checkout. */
 export async function digestRecording(file: string): Promise<Digest> {
-  const monitor = createMonitor(screenOptions);
+  const monitor = createMonitor({ ...screenOptions, ignoredReasons: labIgnoredReasons });
   let decisions = '';
   let texts = '';
   for await (const sample of readSamples(file)) {

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 import { removeAtExit } from '../../lab/children.ts';
+import { labIgnoredReasons } from '../../lab/cluster/ignored-reasons.ts';
 import { openTerminal } from '../../lab/terminal/terminal.ts';
 import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import { createMonitor, type Monitor, screenOptions } from '../../src/model/monitor.ts';
@@ -17,7 +18,7 @@ import type { Size } from './top.ts';
 export type ReplayStep = { readonly monitor: Monitor; readonly view: ClusterView };
 
 export async function* replayRecording(file: string): AsyncGenerator<ReplayStep> {
-  const monitor = createMonitor(screenOptions);
+  const monitor = createMonitor({ ...screenOptions, ignoredReasons: labIgnoredReasons });
   for await (const sample of readSamples(file)) yield { monitor, view: monitor.push(sample) };
 }
 
