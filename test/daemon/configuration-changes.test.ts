@@ -126,9 +126,21 @@ test('a reload names the changed parts in a fixed order', async () => {
     'serve.webhook.url': 'http://hook.example',
     'etcd.dial_timeout': '7s',
     'thresholds.checks.learner': 'false',
+    'drain.ignore': 'volatile-storage',
   });
+  expect(toDaemonSettings(next).ignoredReasons).toEqual(['volatile-storage']);
   expect(diffConfigs(old, next)).toEqual({
-    applied: ['thresholds', 'connection', 'outputs', 'backups', 'rules', 'scope', 'boot_wait', 'log format and level'],
+    applied: [
+      'thresholds',
+      'ignore',
+      'connection',
+      'outputs',
+      'backups',
+      'rules',
+      'scope',
+      'boot_wait',
+      'log format and level',
+    ],
     deferred: ['listen', 'metrics', 'tls_cert_file, tls_key_file, token_file'],
   });
 });

@@ -78,8 +78,8 @@ const inputs: Readonly<Record<string, readonly [Edit, readonly ConditionId[]]>> 
   lock: [(sample) => ({ ...sample, lockProblem: 'unreadable' }), ['lock']],
   leases: [(sample) => ({ ...sample, controlPlane: undefined }), ['api-servers']],
   node: [editMembers('b', () => ({ node: undefined })), ['cordons', 'node-readiness']],
-  host: [editMembers('c', () => ({ host: undefined })), ['storage', 'files', 'unit']],
-  'open files': [editHost({ startFiles: undefined }), ['storage']],
+  host: [editMembers('c', () => ({ host: undefined })), ['storage', 'volatile-storage', 'files', 'unit']],
+  'open files': [editHost({ startFiles: undefined }), ['storage', 'volatile-storage']],
   inspection: [editHost({ inspection: undefined }), ['files', 'unit']],
   launch: [editHost({ inspection: { ...inspection, isComplete: false, unit: undefined } }), ['files', 'unit']],
   certificate: [editMembers('b', () => ({ peerTls: undefined })), ['peer-certificates']],
@@ -130,6 +130,7 @@ const startFault = {
   answer: 'no',
   fact: { kind: 'pem-empty', file: '/pki/a.key', role: '--key-file', config: '/etcd.yaml' },
 };
+const walInMemory = { storage: 'memory', path: '/wal', isWal: true };
 const lastApiServer = withApiServers({ a: 300, b: 300, c: 0 });
 
 test.each<[IgnorableReason, Edit[], Cluster]>([
@@ -138,6 +139,7 @@ test.each<[IgnorableReason, Edit[], Cluster]>([
   ['node-readiness', [], { b: 'nodeNotReady' }],
   ['cordons', [], { b: 'cordoned' }],
   ['storage', [editHost({ startFiles: { volatileFiles: [{ storage: 'overlay', path: '/data' }] } })], {}],
+  ['volatile-storage', [editHost({ startFiles: { volatileFiles: [walInMemory] } })], {}],
   ['files', [editHost({ startFaults: [startFault] })], {}],
   ['unit', [editHost({ startFaults: [{ ...startFault, effect: 'supervisor' }] })], {}],
   ['peer-certificates', [editMembers('c', () => ({ peerTls: { at: 0, state: 'internal-error' } }))], {}],
@@ -148,6 +150,18 @@ test.each<[IgnorableReason, Edit[], Cluster]>([
   expect(toGateJson(drain)).toMatchObject({ answer: 'yes', ignored: [{ id: reason }] });
   // Reports get a copy with shortened names.
   expect(formatDrainAnswers([JSON.parse(JSON.stringify(drain))], false)).toContain(`ignored (${reason}): `);
+});
+
+test.each<[IgnorableReason, string]>([
+  ['storage', 'its WAL (/wal) is in memory'],
+  ['volatile-storage', 'its data files were deleted'],
+])('ignoring %s leaves the other storage refusal, and the suggested flag keeps both', (reason, remaining) => {
+  const volatileFiles = [{ storage: 'deleted', path: '/data' }, walInMemory];
+  expect(askAboutC([editHost({ startFiles: { volatileFiles } })], {}, [reason])).toMatchObject({
+    answer: 'no',
+    reasons: [expect.stringContaining(remaining)],
+    ignorable: ['storage', 'volatile-storage'],
+  });
 });
 
 const holdLock: Edit = (sample) => ({

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { startTimeMs } from '../../../lab/samples/samples.ts';
-import { assessDrains } from '../../../src/model/maintenance/can-drain.ts';
+import { assessDrains, summarizeSafeToStop } from '../../../src/model/maintenance/can-drain.ts';
 import type { MonitorOptions } from '../../../src/model/monitor.ts';
 import type { CaFile, HostSample, StartFiles, VolatileData } from '../../../src/model/sample/host-sample.ts';
 import type { PeerCertificate, PeerTlsSample } from '../../../src/model/sample/peer-port-sample.ts';
@@ -44,6 +44,7 @@ const makeCaSample = (file: Partial<CaFile>) =>
     caFiles: [{ flag: 'peer-trusted-ca-file', path: '/ca.crt', notAfter: getTimeInDays(999), ...file }],
   });
 const applyToAll = (change: Partial<MemberSample>) => ({ a: change, b: change, c: change });
+const closedData = { file: '/data/member/snap/db', user: 'etcd', dataDir: '/data' };
 const expired = { notAfter: getTimeInDays(-1) };
 const signedByNewCa = makeCertSample({ issuer: 'CN=new' }, { chainNames: ['new'] });
 
@@ -94,8 +95,16 @@ test.each<[string, string, string | undefined, Changes]>([
   ['overlay', 'no', 'restart-risk', { b: makeStorageSample('overlay') }],
   ['overlay of another member', 'yes', 'restart-risk', { c: makeStorageSample('overlay') }],
   ['deleted files', 'no', 'restart-risk', { b: makeStorageSample('deleted') }],
-  ['tmpfs', 'yes', undefined, applyToAll(makeStorageSample('memory'))],
-  ["etcdoc's own overlay", 'yes', undefined, applyToAll(makeStorageSample('root-overlay'))],
+  ['tmpfs', 'no', undefined, applyToAll(makeStorageSample('memory'))],
+  ['tmpfs of another member', 'yes', undefined, { c: makeStorageSample('memory') }],
+  ['a root overlay', 'no', undefined, applyToAll(makeStorageSample('root-overlay'))],
+  ['data that etcd cannot open', 'no', 'restart-risk', { b: makeFilesSample({ closedData }) }],
+  [
+    'data that an ACL can open',
+    'yes',
+    undefined,
+    { b: makeFilesSample({ closedData: { ...closedData, needsAcl: true } }) },
+  ],
   ['--force-new-cluster', 'unknown', 'force-new-cluster', { b: { flags: { forcesNewCluster: true } } }],
 ])('%s: the gate returns %s, and the warning is %s', (_, answer, check, changes) => {
   const { view, drain } = assessRestart(changes);
@@ -109,6 +118,17 @@ test('disabling the check does not open the gate', () => {
     assessRestart(applyToAll(makeCertSample(expired)), {}, { thresholds: { checks: { 'peer-certificate': false } } })
       .drain?.answer,
   ).toBe('no');
+});
+
+test('the monitor applies the accepted reasons, and the approval records them', () => {
+  const options = { ignoredReasons: ['volatile-storage'] } as const;
+  const { view, drain } = assessRestart(applyToAll(makeStorageSample('memory')), {}, options);
+  expect(drain?.answer).toBe('yes');
+  expect(drain?.caveats).toContain(
+    'ignored (volatile-storage): its data (/data) is in memory and does not survive a reboot',
+  );
+  expect(summarizeSafeToStop(view).text).toMatch(/^Safe to take down: b or c\./);
+  expect(summarizeSafeToStop(assessRestart(applyToAll(makeStorageSample('memory'))).view).text).toMatch(/^Not safe/);
 });
 
 test('allows a restart that may fix the problem', () => {
