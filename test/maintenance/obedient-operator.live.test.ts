@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { labIgnoreEnv } from '../../lab/cluster/ignored-reasons.ts';
 import { installPrograms } from '../../lab/hosts/install-programs.ts';
 import { shortTimings } from '../../lab/program/short-timings.ts';
 import { eventually } from '../../lab/wait.ts';
@@ -36,7 +37,7 @@ test.concurrent.for(plans)('obeying the $operator does no harm: seed $seed, faul
   const PATH = await installPrograms(directory, '3.4', { kubectl: stub, ssh: stub });
   const startShell = (script: string) => {
     const env = { PATH, ETCDCTL_ENDPOINTS: endpoints.join(), ETCDOC_HOST_ROOT: directory };
-    const shell = spawn('timeout', ['590', 'sh', '-c', script], { env });
+    const shell = spawn('timeout', ['590', 'sh', '-c', script], { env: { ...env, ...labIgnoreEnv } });
     context.onTestFinished(() => void shell.kill());
     return shell;
   };

@@ -5,6 +5,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { expect, test } from 'vitest';
+import { labIgnoreEnv } from '../../lab/cluster/ignored-reasons.ts';
 import { waitForLeader } from '../../lab/cluster/leadership.ts';
 import type { LabMember } from '../../lab/cluster/member.ts';
 import { installPrograms } from '../../lab/hosts/install-programs.ts';
@@ -24,7 +25,7 @@ test('the README loop reboots three nodes as written', async (context) => {
   const [loop = ''] = /^for node in .*?^done$/ms.exec(readFileSync('docs/maintenance.md', 'utf8')) ?? [];
   const path = await installPrograms(cluster.directory, '3.4', { kubectl: stubScript, ssh: stubScript });
   const env = { PATH: path, ETCDCTL_ENDPOINTS: cluster.endpoints.join(), ETCDOC_CONFIG: config };
-  const shell = spawn('timeout', ['580', 'sh', '-c', `exec 2>&1; ${loop}`], { env });
+  const shell = spawn('timeout', ['580', 'sh', '-c', `exec 2>&1; ${loop}`], { env: { ...env, ...labIgnoreEnv } });
   context.onTestFinished(() => void shell.kill());
   const closed = once(shell, 'close');
   const [output, done]: [string[], string[]] = [[], []];

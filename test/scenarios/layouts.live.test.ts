@@ -5,6 +5,7 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { describe, expect, onTestFinished, test } from 'vitest';
+import { labIgnoreEnv } from '../../lab/cluster/ignored-reasons.ts';
 import { installPrograms } from '../../lab/hosts/install-programs.ts';
 import { type LayoutCluster, startLayout } from '../../lab/hosts/layouts.ts';
 import { retryUntilPassing, writeLenientConfig } from '../cli/check/run-check.ts';
@@ -75,7 +76,7 @@ describe('layouts', needsRoot, () => {
     const routes = members.map(({ name, command }) => `${name}) exec ${command.join(' ')} "$@";;`);
     const ssh = `[ "$3" = etcdoc ] || { echo "reboot $1"; read done; exit; }; h=$1; shift 3; case $h in ${routes.join(' ')} esac`;
     const env = { PATH: await installPrograms(directory, '3.5', { ssh }), ETCDOC_CONFIG: config };
-    const shell = spawn('timeout', ['580', 'sh', '-c', `exec 2>&1; ${loop}`], { env });
+    const shell = spawn('timeout', ['580', 'sh', '-c', `exec 2>&1; ${loop}`], { env: { ...env, ...labIgnoreEnv } });
     onTestFinished(() => void shell.kill());
     const closed = once(shell, 'close');
     const [output, rebooted]: [string[], string[]] = [[], []];

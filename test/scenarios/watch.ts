@@ -1,4 +1,5 @@
 import { toLabConnection } from '../../lab/cluster/connection.ts';
+import { labIgnoredReasons } from '../../lab/cluster/ignored-reasons.ts';
 import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
 import { createPoller, type Poller } from '../../src/collector/poll/poller.ts';
 import type { Connection } from '../../src/collector/transport/connection.ts';
@@ -38,7 +39,7 @@ export function startWatch(cluster: LabCluster, options: WatchOptions = {}): Wat
   const { windowSeconds = 10, thresholds = lenientThresholds } = options;
   const connection = toLabConnection(cluster, { dialTimeoutMs: sampleDeadlineMs, ...options.connection });
   const poller = createPoller(connection, { intervalSeconds: 1, minDeadlineMs: sampleDeadlineMs });
-  const monitor = createMonitor({ windowSeconds, thresholds });
+  const monitor = createMonitor({ windowSeconds, thresholds, ignoredReasons: labIgnoredReasons });
   const views: ClusterView[] = [];
   let onView = () => {};
   const reading = (async () => {

@@ -1,4 +1,5 @@
 import { beforeAll, describe, expect, test } from 'vitest';
+import { labIgnoredReasons } from '../../../lab/cluster/ignored-reasons.ts';
 import { removeMemberList, startLater } from '../../../lab/oracle/reduce-evidence.ts';
 import { formatUtcTime, watchSamples } from '../../../lab/samples/watch-recording.ts';
 import { parseConfig } from '../../../src/cli/options/parse-config.ts';
@@ -35,7 +36,8 @@ beforeAll(async () => {
 });
 
 function replay(samples: readonly ClusterSample[]) {
-  const [monitor, period] = [createMonitor(screenOptions), createPeriod()];
+  const monitor = createMonitor({ ...screenOptions, ignoredReasons: labIgnoredReasons });
+  const period = createPeriod();
   const screens = samples.map((sample) => {
     const view = monitor.push(sample);
     period.add(monitor);

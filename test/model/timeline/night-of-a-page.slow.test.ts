@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { labIgnoredReasons } from '../../../lab/cluster/ignored-reasons.ts';
 import { formatUtcTime } from '../../../lab/samples/watch-recording.ts';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { formatSignal } from '../../../src/model/maintenance/signal.ts';
@@ -15,7 +16,8 @@ import { summarizePeriod } from '../../../src/report/period/summary.ts';
 // - window-after-outage: cp-3, during the rolling reboot script, which began 13 minutes after such a power loss.
 
 async function replay(name: string, edit = (sample: ClusterSample) => sample) {
-  const [monitor, period] = [createMonitor(screenOptions), createPeriod()];
+  const monitor = createMonitor({ ...screenOptions, ignoredReasons: labIgnoredReasons });
+  const period = createPeriod();
   const screens = [];
   for await (const sample of readSamples(`test/fixtures/rehearsal/${name}.ndjson.gz`)) {
     const view = monitor.push(edit(sample));
