@@ -26,7 +26,14 @@ type ChangeQuery = Pick<StartContext, 'host' | 'visibility'> & {
 };
 
 /** Without a process, no file is proven, and there is no time to compare with. */
-const unknownChanges: LaunchChanges = { settings: [], tls: [], supervisor: [], hasNewSettings: true, hasNewTls: true };
+const unknownChanges: LaunchChanges = {
+  settings: [],
+  tls: [],
+  supervisor: [],
+  shared: [],
+  hasNewSettings: true,
+  hasNewTls: true,
+};
 
 /** Compares every file of the launch with the start of the process that reads it. Call it inside `runDeferredReads`. */
 export function findLaunchChanges(query: ChangeQuery): LaunchChanges {
@@ -60,7 +67,8 @@ export function findLaunchChanges(query: ChangeQuery): LaunchChanges {
   return {
     settings: generatedAt === undefined ? [...new Set(edited)] : [],
     tls: select(tlsFiles, tlsReadAt),
-    supervisor: [...select(listSupervisorFiles(host, launch, unit), supervisedAt + 1), ...shared],
+    supervisor: select(listSupervisorFiles(host, launch, unit), supervisedAt + 1),
+    shared,
     hasNewSettings: edited.length > 0,
     // Replacing a symlink changes only its directory.
     hasNewTls: select([...tlsFiles, ...tlsFiles.map(dirname)], startedAt).length > 0,

@@ -85,7 +85,9 @@ export function createNodeInspector(connection: LocalConnection, signal: AbortSi
         context,
         faults: context ? findStartFaults(context) : unreadable.map(toUnreadableFault),
         launchFile: launch && shorten(readSupervisorConfig(host, launch)?.path ?? launch.unit?.path ?? launch.path),
-        changedFiles: shortenAll([...new Set([...changes.settings, ...changes.supervisor, ...changes.tls])]),
+        changedFiles: shortenAll([
+          ...new Set([...changes.settings, ...changes.supervisor, ...changes.tls, ...changes.shared]),
+        ]),
         strayManifests: launch ? listOtherManifests(host, launch) : [],
       };
     }, requests.faults);

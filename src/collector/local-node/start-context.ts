@@ -42,8 +42,10 @@ export type RunningEtcd = {
 export type LaunchChanges = {
   readonly settings: readonly string[];
   readonly tls: readonly string[];
-  /** The units and configs of the kubelet, RKE2, K3s or k0s, and the files that RKE2 and K3s servers share. */
+  /** The units and configs of the kubelet, RKE2, K3s or k0s. */
   readonly supervisor: readonly string[];
+  /** The files that an RKE2 or K3s server compares with its datastore. */
+  readonly shared: readonly string[];
   /** These also count changes that the lists omit, such as a generated config or the directory of a symlink. */
   readonly hasNewSettings: boolean;
   readonly hasNewTls: boolean;

@@ -66,7 +66,7 @@ test('the remedy rounds the missing space up', () => {
 test('a shared file is named if it was written after the server generated its config', () => {
   const { host, server, next } = makeServer('rke2');
   const process = { pid: undefined, startedAt: Date.now() + 60_000 };
-  const listChanged = () => findLaunchChanges({ host, visibility, next, process, unit: undefined }).supervisor;
+  const listChanged = () => findLaunchChanges({ host, visibility, next, process, unit: undefined }).shared;
   expect(listChanged()).toEqual([]);
   const later = new Date(Date.now() + 10_000);
   for (const name of ['tls/service.key', 'tls/dynamic-cert.json', 'cred/passwd'])
