@@ -78,12 +78,16 @@ export function parseSetting<Key extends SettingKey>(
   return (text === undefined || parse === undefined ? text : parse(text)) as SettingValue<(typeof allSettings)[Key]>;
 }
 
-/** The refusals of the drain gate that the user accepts. */
-export const readIgnoredReasons = (
+/** The refusals of the drain gate that the user accepts. The flag adds to those that were accepted for good. */
+export function readIgnoredReasons(
   flags: FlagValues<'ignore'>,
   env: Environment,
   config: Config | undefined,
-): readonly IgnorableReason[] | undefined => parseSetting(readSettings(['ignore'], flags, env, config), 'ignore');
+): readonly IgnorableReason[] | undefined {
+  const sources = [readSettings(['ignore'], flags, {}, undefined), readSettings(['ignore'], {}, env, config)];
+  const reasons = new Set(sources.flatMap((raw) => parseSetting(raw, 'ignore') ?? []));
+  return reasons.size === 0 ? undefined : [...reasons];
+}
 
 export function getFlagName(key: SettingKey): string {
   const { flag = '' }: SettingDefinition = allSettings[key];

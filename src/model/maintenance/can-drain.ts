@@ -82,7 +82,7 @@ export function assessDrain(facts: Facts, member: MemberView, commands?: Command
     conditions,
     blockers,
     caveats: blockers.length > 0 ? [] : listCaveats(conditions),
-    ignorable: listIgnorable(conditions),
+    ignorable: blockers.length > 0 ? listIgnorable(conditions) : [],
   };
   const [main] = blockers;
   if (main !== undefined) {
@@ -160,14 +160,12 @@ function listCaveats(conditions: readonly CheckedCondition[]): readonly string[]
   return [...texts];
 }
 
-/** The flag replaces the variable and the config key, so the list includes the reasons that these already lift. */
 function listIgnorable(conditions: readonly CheckedCondition[]): readonly IgnorableReason[] {
   const lasting = ({ answer, isTransient }: Refusal) => answer !== 'unknown' || !isTransient;
-  const reasons = conditions.flatMap(({ id, blockers, ignored }) =>
-    [...blockers.filter(lasting), ...ignored].map((one) => findIgnorableReason(id, one)),
+  const reasons = conditions.flatMap(({ id, blockers }) =>
+    blockers.filter(lasting).map((one) => findIgnorableReason(id, one)),
   );
-  const isRefused = conditions.some(({ blockers }) => blockers.some(lasting));
-  return !isRefused || reasons.includes(undefined) ? [] : [...new Set(reasons.filter(isPresent))];
+  return reasons.includes(undefined) ? [] : [...new Set(reasons.filter(isPresent))];
 }
 
 /** Adds "Next start not checked." to every form of an approval, so that no screen width drops it. */

@@ -20,7 +20,8 @@ test.each<Input>([
   { yaml: 'drain: { ignore: [volatile-storage, Unit] }' },
   { yaml: 'drain.ignore: volatile-storage, unit' },
   { yaml: 'ignore:\n  - volatile-storage\n  - unit' },
-  { args: ['--ignore', 'volatile-storage,unit'], variable: 'files', yaml: 'ignore: latency' },
+  { args: ['--ignore', 'volatile-storage'], variable: 'unit', yaml: 'ignore: latency' },
+  { args: ['--ignore', 'volatile-storage,unit'], yaml: 'ignore: unit' },
   { args: ['--ignore', ''], variable: 'volatile-storage,unit', yaml: 'ignore: latency' },
   { variable: ' , ', yaml: 'ignore: volatile-storage,unit' },
 ])('%j accepts two reasons', (input) => {

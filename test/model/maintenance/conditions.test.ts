@@ -155,12 +155,12 @@ test.each<[IgnorableReason, Edit[], Cluster]>([
 test.each<[IgnorableReason, string]>([
   ['storage', 'its WAL (/wal) is in memory'],
   ['volatile-storage', 'its data files were deleted'],
-])('ignoring %s leaves the other storage refusal, and the suggested flag keeps both', (reason, remaining) => {
+])('ignoring %s leaves the other storage refusal', (reason, remaining) => {
   const volatileFiles = [{ storage: 'deleted', path: '/data' }, walInMemory];
   expect(askAboutC([editHost({ startFiles: { volatileFiles } })], {}, [reason])).toMatchObject({
     answer: 'no',
     reasons: [expect.stringContaining(remaining)],
-    ignorable: ['storage', 'volatile-storage'],
+    ignorable: [reason === 'storage' ? 'volatile-storage' : 'storage'],
   });
 });
 
