@@ -12,6 +12,20 @@ export async function startSilentTcp(): Promise<ListeningServer & { readonly acc
   return { ...listening, accepted: () => accepted };
 }
 
+/** Starts a server that answers a client's first bytes with `reply` and closes. Without a reply, it stays silent. */
+export async function startRecordingTcp(
+  reply?: Buffer,
+): Promise<ListeningServer & { readonly received: () => string }> {
+  let received = '';
+  const server = createServer((socket: Socket) => {
+    socket.on('data', (chunk: Buffer) => {
+      received += chunk.toString('latin1');
+    });
+    if (reply !== undefined) socket.once('data', () => socket.end(reply));
+  });
+  return { ...(await listen(server)), received: () => received };
+}
+
 /** Returns a URL that nothing listens on. */
 export async function pickRefusedUrl(scheme = 'http'): Promise<string> {
   return `${scheme}://127.0.0.1:${await findFreePort()}`;

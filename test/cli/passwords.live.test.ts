@@ -1,10 +1,11 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { addUser } from '../../lab/cluster/auth.ts';
 import { startCluster } from '../../lab/cluster/cluster.ts';
 import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
 import { waitForLeader } from '../../lab/cluster/leadership.ts';
+import { startRecordingTcp } from '../../lab/fakes/hostile-tcp.ts';
 import { textEncoders } from '../../lab/files/file-formats.ts';
 import { runProgram } from '../../lab/program/program.ts';
 
@@ -35,6 +36,17 @@ test.each(passwords)('etcd accepts the password %s from the config file', async 
 
 test('etcd rejects a different password', async () =>
   expect((await checkWith('etcd:\n  user: 000\n  password: 123\n')).stdout).toContain('authentication failed'));
+
+test('a TLS port gets no password if the endpoint lacks https://', async () => {
+  const tlsAlert = Buffer.from('15030100020246', 'hex');
+  const server = await startRecordingTcp(tlsAlert);
+  onTestFinished(server.close);
+  const flags = ['--endpoints', `127.0.0.1:${server.port}`, '--user', 'root:the-password', '--daemon-port', '0'];
+  const { code, stdout } = await runProgram(['check', '--quick', ...flags]);
+  expect([code, stdout]).toEqual([3, expect.stringContaining(`https://127.0.0.1:${server.port}`)]);
+  expect(server.received()).toContain('PRI * HTTP/2.0');
+  expect(server.received()).not.toContain('the-password');
+});
 
 test('a rejected password gets a hint about how it was written', async () => {
   const readCheckOutput = async (...given: Parameters<typeof checkWith>) =>

@@ -72,6 +72,13 @@ export function createCaller(endpoint: string, context: ClientContext): Caller {
     return explainRpcFailure(status, { url, tls: context.tls.current(), hasReceivedData: link.hasReceivedData() });
   };
 
+  /** Credentials wait until the server has spoken HTTP/2, because the port can expect TLS or not be etcd's at all. */
+  const connect = async (): Promise<Http2Connection> => {
+    const connection = await link.connect();
+    if (context.tokens.hasUser) await connection.serverSettings.catch(throwConnectionFailure);
+    return connection;
+  };
+
   /** Returns the reason to withhold credentials on this connection, or undefined if they are safe to send. */
   const getWithholdReason = async (): Promise<string | undefined> => {
     const mono = link.connectedMono();
@@ -116,7 +123,7 @@ export function createCaller(endpoint: string, context: ClientContext): Caller {
   ): Promise<Timed<T>> => {
     deadline.throwIfAborted();
     try {
-      const connection = await raceAbort(deadline, link.connect());
+      const connection = await raceAbort(deadline, connect());
       const token = await raceAbort(deadline, getToken(connection));
       const headers: Record<string, string> = token === undefined ? {} : { token };
       const options: CallOptions = { headers, signal: deadline, suspend, link };
@@ -212,6 +219,10 @@ export function createCaller(endpoint: string, context: ClientContext): Caller {
   };
 
   return { link, send };
+}
+
+function throwConnectionFailure(error: Error): never {
+  throw new RpcFailure(grpcCodes.unavailable, error.message, error);
 }
 
 /**

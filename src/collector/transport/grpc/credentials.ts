@@ -67,6 +67,7 @@ export function createTokenCache(
   };
 
   return {
+    hasUser: user !== undefined,
     /** Returns undefined if credentials are safe to send to the endpoint, or if there is no user. */
     getWithholdReason: user === undefined ? () => undefined : rule,
     /** Pass `rejected` if this connection's server has rejected a token. */

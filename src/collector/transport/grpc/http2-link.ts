@@ -5,6 +5,7 @@ import type { TLSSocket } from 'node:tls';
 import { awaitWithTimeout } from '../../../system/deadline.ts';
 import { dayMs } from '../../../util/time.ts';
 import type { TcpAddress } from '../../discovery/tcp-table.ts';
+import { createClosedError } from '../connection-errors.ts';
 import { EtcdError } from '../etcd-error.ts';
 import { openSocket } from '../open-socket.ts';
 import { createRejectionBackoff } from '../rejection-backoff.ts';
@@ -13,6 +14,8 @@ import type { TlsStore } from '../tls-store.ts';
 /** A single connection. Requests fail once it is lost, because a new one can lead to another server. */
 export type Http2Connection = {
   request(method: string, path: string, headers: OutgoingHttpHeaders): ClientHttp2Stream;
+  /** Resolves on the server's SETTINGS frame. Rejects with the connection's error if it is lost before that. */
+  readonly serverSettings: Promise<void>;
 };
 
 /** An HTTP/2 connection to an endpoint that is opened on demand, and reopened after a loss. */
@@ -89,12 +92,16 @@ export function createHttp2Link(url: URL, tls: TlsStore, options: LinkOptions) {
     }
     const http2 = connect(url, { createConnection: () => socket, settings: { initialWindowSize: windowBytes } });
     http2.once('connect', () => http2.setLocalWindowSize(windowBytes));
-    // The streams report errors. Without a listener here, they would also crash the process.
-    http2.on('error', () => undefined);
+    const settings = Promise.withResolvers<void>();
+    // A connection without credentials does not wait for the settings, and its streams report the error.
+    settings.promise.catch(() => undefined);
+    http2.on('error', settings.reject);
     http2.once('remoteSettings', () => {
       hasReceivedData = true;
+      settings.resolve();
     });
     http2.once('close', () => {
+      settings.reject(createClosedError({ url, tls: undefined }, undefined));
       if (!dropped.aborted) onDisconnect?.();
     });
     http2.unref();
@@ -105,7 +112,7 @@ export function createHttp2Link(url: URL, tls: TlsStore, options: LinkOptions) {
       stream.once('close', () => http2.unref());
       return stream;
     };
-    return { http2, connection: { request } };
+    return { http2, connection: { request, serverSettings: settings.promise } };
   };
 
   const getSession = async (): Promise<OpenSession> => {
