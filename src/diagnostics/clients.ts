@@ -6,7 +6,7 @@ import { compareVersions } from '../model/sample/versions.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import { formatBytes, formatInteger, formatSeconds, orDash, plural } from '../util/format.ts';
 import { sumBy } from '../util/math.ts';
-import { describeClusterNow, describeUnloggedReads } from './cluster-notes.ts';
+import { describeClusterNow, describeUnloggedReads, summarizeApiServerGap } from './cluster-notes.ts';
 import { type Conclusion, createProgress, type Diagnostic, type EtcdLocation, type HostContext } from './diagnostic.ts';
 import { type ClientConnection, listClientConnections } from './host/connections.ts';
 import {
@@ -163,14 +163,19 @@ function conclude(evidence: ClientEvidence, { view, location, log }: HostContext
   const unusual = [...(areSlowUsual ? [] : byResource.values()), ...apiServer.slow];
   const isSlowNow = unusual.some(({ last }) => isNearLogEnd(last, end));
   const missing = summarizeLogGaps(read);
+  const areConnectionsHidden =
+    connections === undefined && log.files === undefined && !canSeeProcesses(location.visibility);
+  const apiServerGap = summarizeApiServerGap(apiServer);
   return {
-    verdict: decideVerdict(isSlowNow, read.lines > 0 && missing === undefined),
+    verdict: isSlowNow ? 'warning' : 'ok',
+    isIncomplete: read.lines === 0 || areConnectionsHidden || (missing ?? apiServerGap) !== undefined,
     summary: [
       (connections !== undefined || log.files === undefined) && describeConnections(connections, byName.size, location),
       summarizeRejections(rejections, view),
       read.lines === 0 ? explainEmptyLog(read) : summarizeSlowRequests(byClient, byResource),
       areSlowUsual && 'that is usual for this cluster',
       read.lines > 0 && missing,
+      apiServerGap,
       ...apiServer.slow.slice(0, 1).map((top) => `most slow API server requests are ${formatApiRequest(top)}`),
     ]
       .filter(isPresent)
@@ -254,9 +259,4 @@ function describeResource([name, slow]: readonly [string, SlowRequests]): string
   const from = longest === undefined ? '' : ` from ${longest.key}${keys}`;
   const returned = name === loginResource ? '' : `${formatBytes(bytes)} returned in total, `;
   return `${name}: ${count} slow, longest ${formatSeconds(longestSeconds)}${from}; ${returned}mostly ${mostly}`;
-}
-
-function decideVerdict(isSlowNow: boolean, hasEvidence: boolean): 'warning' | 'ok' | 'unknown' {
-  if (isSlowNow) return 'warning';
-  return hasEvidence ? 'ok' : 'unknown';
 }

@@ -5,6 +5,7 @@ import type { EventEntry } from '../model/view/finding.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import { plural } from '../util/format.ts';
 import { sumBy } from '../util/math.ts';
+import type { OtherLogRead } from './server-log/read.ts';
 
 export const describeClusterNow = (view: ClusterView | undefined): string =>
   view === undefined ? 'Now: the state of the cluster is unknown.' : `Now: ${getDiagnosis(view).headline}`;
@@ -38,3 +39,7 @@ export function describeUnloggedReads(view: ClusterView | undefined): string | f
     `The members have served ${plural(calls, '# RangeStream call')}. etcd does not log these lists, even if they are slow.`
   );
 }
+
+/** The notes of that log say what was not read. */
+export const summarizeApiServerGap = ({ notes }: OtherLogRead): string | undefined =>
+  notes.length === 0 ? undefined : "the API server's log was only partly read";

@@ -146,10 +146,19 @@ export async function* streamEvents<Data>(
   if (conclusion !== undefined) yield { kind: 'result', result: toDiagnosticResult(id, conclusion) };
 }
 
+/** An incomplete result is not OK, because the part that was not read can have a problem. */
 export function toDiagnosticResult<Data>(id: string, conclusion: Conclusion<Data>): DiagnosticResult<Data> {
+  const { verdict, isIncomplete, ...details } = conclusion;
   const notes = conclusion.notes.filter(isPresent);
   const commands = notes.filter((note) => typeof note !== 'string');
-  return { id, ...conclusion, notes: notes.map(formatStep), ...(commands.length > 0 && { commands }) };
+  return {
+    id,
+    verdict: isIncomplete && verdict === 'ok' ? 'unknown' : verdict,
+    ...(isIncomplete && { isIncomplete }),
+    ...details,
+    notes: notes.map(formatStep),
+    ...(commands.length > 0 && { commands }),
+  };
 }
 
 type Run<Context, Data> = (context: Context) => PendingConclusion<Data>;

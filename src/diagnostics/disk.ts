@@ -119,11 +119,10 @@ export function concludeDisk(evidence: DiskEvidence): Conclusion<DiskData> {
   const fsync = findSlowFsync(evidence, deviceLevel, latency);
   const level = fsync?.level ?? deviceLevel;
   const isSlow = isBreached(level);
-  const competitor = writers.find(
-    ({ isEtcd, onSameDisk, bytes }) => !isEtcd && onSameDisk !== false && bytes / seconds >= busyBytesPerSecond,
-  );
+  const competitor = findCompetitor(evidence);
   const formatRate = (bytes: number) => formatValue(bytes / seconds, 'bytesPerSecond');
-  const noCompetitor = hiddenProcesses ? 'other writers are unknown' : 'no other process writes much to it';
+  const isIncomplete = hasUnreadProcesses(evidence);
+  const noCompetitor = isIncomplete ? 'other writers are unknown' : 'no other process writes much to it';
   const competitorText =
     competitor && `${competitor.name} (pid ${competitor.pid}) writes ${formatRate(competitor.bytes)}`;
   const requirement =
@@ -131,6 +130,7 @@ export function concludeDisk(evidence: DiskEvidence): Conclusion<DiskData> {
   const measured = fsync?.text ?? describeWrite(device, latency);
   return {
     verdict: level,
+    isIncomplete,
     summary:
       measured === undefined
         ? `nothing was written to ${device.label} in ${Math.round(seconds)} s`
@@ -161,6 +161,14 @@ export function concludeDisk(evidence: DiskEvidence): Conclusion<DiskData> {
     },
   };
 }
+
+const findCompetitor = ({ writers, seconds }: DiskEvidence): DiskWriter | undefined =>
+  writers.find(
+    ({ isEtcd, onSameDisk, bytes }) => !isEtcd && onSameDisk !== false && bytes / seconds >= busyBytesPerSecond,
+  );
+
+const hasUnreadProcesses = ({ hiddenProcesses, deniedProcesses }: DiskEvidence): boolean =>
+  hiddenProcesses !== undefined || deniedProcesses > 0;
 
 const describeWrite = ({ label }: BlockDevice, seconds: number | undefined): string | undefined =>
   seconds === undefined ? undefined : `a write to ${label} takes ${formatSeconds(seconds)}`;

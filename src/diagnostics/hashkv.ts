@@ -1,5 +1,5 @@
 import { isAlarmActive } from '../model/view/alarms.ts';
-import { listOutOfReach } from '../model/view/members/members.ts';
+import { isVoter } from '../model/view/quorum.ts';
 import type { MemberView } from '../model/view/view.ts';
 import { joinLabels, plural } from '../util/format.ts';
 import type { Conclusion, DiagnosticContext, MemberDiagnostic } from './diagnostic.ts';
@@ -45,8 +45,8 @@ export const hashKvDiagnostic: MemberDiagnostic<HashKvData> = {
   help: 'Compares the hash of the whole keyspace at one revision. Each member reads its database once, which takes seconds per GiB.',
   examples: [['Compare the hashes of all voters', 'etcdoc diagnose hashkv']],
   async *run(context) {
-    const voters = listMembersToCall(context.view).filter(({ role }) => role !== 'learner');
-    const revisions = yield* callEachMember(voters, context, (member) =>
+    const voterView = { ...context.view, members: context.view.members.filter(isVoter) };
+    const revisions = yield* callEachMember(listMembersToCall(voterView), context, (member) =>
       tryCall(context, () => fetchRevision(member, context)),
     );
     if (!revisions) return undefined;
@@ -62,16 +62,12 @@ export const hashKvDiagnostic: MemberDiagnostic<HashKvData> = {
     );
     if (!hashes) return undefined;
     const failed = revisions.filter(({ value }) => value.error !== undefined);
-    const conclusion = conclude(revision, [...hashes, ...failed] as HashResult[], context);
-    // Matching hashes prove nothing about a member that was not queried.
-    if (listOutOfReach(context.view.members).length > 0)
-      return addUncalledMembers(
-        { ...conclusion, verdict: conclusion.verdict === 'ok' ? 'unknown' : conclusion.verdict },
-        context.view,
-      );
-    return conclusion.verdict === 'ok' && isAlarmActive(context.view, 'CORRUPT')
-      ? checkLostWrites(conclusion, revisions)
-      : conclusion;
+    const unstarted = voterView.members
+      .filter(({ role }) => role === 'unstarted')
+      .map((member) => ({ member, value: { error: 'it was added but never started', isDenied: false } }));
+    const conclusion = conclude(revision, [...hashes, ...failed, ...unstarted] as HashResult[], context);
+    const isSuspect = conclusion.verdict === 'ok' && isAlarmActive(context.view, 'CORRUPT');
+    return addUncalledMembers(isSuspect ? checkLostWrites(conclusion, revisions) : conclusion, voterView);
   },
 };
 
@@ -87,6 +83,8 @@ function checkLostWrites(
   return {
     ...conclusion,
     verdict: 'warning',
+    // The revisions after the lowest one were not compared.
+    isIncomplete: true,
     summary: `members are at different revisions although the CORRUPT alarm blocks all writes: ${sides.join(' vs ')}`,
     notes: [
       ...conclusion.notes,
@@ -117,7 +115,8 @@ function conclude(
   const failed = results.filter(({ value }) => value.error !== undefined);
   const mismatched = groups.filter((group) => group.length > 1);
   return {
-    verdict: decideVerdict(mismatched, groups, failed.length),
+    verdict: mismatched.length > 0 ? 'critical' : 'ok',
+    isIncomplete: failed.length > 0 || groups.length > 1,
     summary: summarize(revision, mismatched, groups, failed),
     table: {
       columns: ['MEMBER', 'HASH', 'REVISION', 'COMPACTED'],
@@ -135,12 +134,6 @@ function conclude(
     ],
     data: { revision: String(revision), members: results.map(toMemberData) },
   };
-}
-
-function decideVerdict(mismatched: readonly HashGroup[], groups: readonly HashGroup[], failed: number) {
-  if (mismatched.length > 0) return 'critical';
-  if (groups.length === 0) return 'unknown';
-  return failed > 0 || groups.length > 1 ? 'warning' : 'ok';
 }
 
 function summarize(

@@ -77,7 +77,7 @@ function conclude(results: readonly MemberResult<MemberHealth>[], { view }: Diag
     verdict: decideVerdict(reached.length, unhealthy.length, rejecting.length, unstarted.length),
     summary: summarize(
       results,
-      view.members.length - unstarted.length,
+      view.members.length + (view.unpolled?.length ?? 0) - unstarted.length,
       reached.length,
       unhealthy,
       rejecting,

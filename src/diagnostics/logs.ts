@@ -7,13 +7,18 @@ import { adviseReplacement } from '../model/causes/members/join-steps.ts';
 import { createCommands } from '../model/commands/commands.ts';
 import { formatLogAdvice } from '../model/commands/log-advice.ts';
 import { isBreached } from '../model/core/severity.ts';
-import { addRemark, type Step, toShortStep } from '../model/core/step.ts';
+import { addRemark, isPresent, type Step, toShortStep } from '../model/core/step.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import { formatSeconds, orDash, plural } from '../util/format.ts';
 import { sumBy } from '../util/math.ts';
 import { joinFirstFew, quoteShellArg } from '../util/strings.ts';
 import { formatDayTime, toIsoOrNull } from '../util/time.ts';
-import { describeClusterNow, describeNearbyEvent, describeUnloggedReads } from './cluster-notes.ts';
+import {
+  describeClusterNow,
+  describeNearbyEvent,
+  describeUnloggedReads,
+  summarizeApiServerGap,
+} from './cluster-notes.ts';
 import type { Conclusion, Diagnostic, HostInput } from './diagnostic.ts';
 import { buildApiServerNotes, toApiServerData } from './server-log/api-server.ts';
 import { assessLog, buildLogRows, formatOccurrences, type LogSummaryRow } from './server-log/assess.ts';
@@ -42,6 +47,7 @@ import {
   isLogFromCluster,
   isNearLogEnd,
   type LogReadData,
+  summarizeLogGaps,
   toLogReadData,
 } from './server-log/read-summary.ts';
 import { overlappingStopsKind } from './server-log/restarts.ts';
@@ -156,7 +162,10 @@ export function concludeLogs(evidence: LogEvidence, context: HostInput, recorded
   const lastTimes = [read.lastAt, ...[...kinds.values()].map(({ last }) => last)];
   const rows = buildLogRows({ ...evidence, members }, findLogEnd(read, log, lastTimes), down, view ?? recorded);
   const assessment = assessLog(rows, evidence, down);
-  const isUnexplained = assessment.verdict === 'ok' && members.some((member) => isDown(member, view, context));
+  const isSilentlyDown = members.some((member) => !down.includes(member) && isDown(member, view, context));
+  const isUnexplained = assessment.verdict === 'ok' && isSilentlyDown;
+  const apiServerGap = summarizeApiServerGap(apiServer);
+  const hasGap = read.lines === 0 || (summarizeLogGaps(read) ?? evidence.doubt ?? apiServerGap) !== undefined;
   const contradictions = findContradictions(listLogClaims(evidence));
   const { verdict, summary } = withContradiction(isUnexplained ? unexplained : assessment, contradictions[0]);
   const getMemberName = ({ label }: MemberEvidence) => (members.length > 1 ? label : null);
@@ -190,7 +199,8 @@ export function concludeLogs(evidence: LogEvidence, context: HostInput, recorded
   };
   return {
     verdict,
-    summary: summary + describeLastExit(exits.at(-1)),
+    isIncomplete: hasGap || isSilentlyDown,
+    summary: [summary, apiServerGap].filter(isPresent).join('; ') + describeLastExit(exits.at(-1)),
     table: {
       columns: ['MESSAGE', 'COUNT', 'FIRST', 'LAST', 'LONGEST'],
       rows: shown.flatMap((row) => [

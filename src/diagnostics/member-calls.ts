@@ -1,10 +1,11 @@
 import { EtcdError } from '../collector/transport/etcd-error.ts';
-import { isOutOfReach, isStatusDenied } from '../model/sample/access.ts';
+import { areMembersKnown, getMemberLabel, isOutOfReach, isStatusDenied } from '../model/sample/access.ts';
 import { explainOutOfReach, listOutOfReach } from '../model/view/members/members.ts';
+import { describeUnqueriedVoters, hasOnlyLearners, listUnqueriedVoters } from '../model/view/quorum.ts';
 import type { MemberRole, MemberView } from '../model/view/view.ts';
 import { awaitWithTimeout } from '../system/deadline.ts';
 import { errorMessage } from '../text/errors.ts';
-import { joinLabelsWithCommas, plural } from '../util/format.ts';
+import { plural } from '../util/format.ts';
 import { type Conclusion, createProgress, type DiagnosticContext, type Progress } from './diagnostic.ts';
 
 /** `isDenied` means that the member responded but rejected the credentials. */
@@ -28,15 +29,28 @@ export async function tryCall<T>(
 export const listMembersToCall = ({ members }: DiagnosticContext['view']): readonly MemberView[] =>
   members.filter(({ role, sample }) => role !== 'unstarted' && !isOutOfReach(sample));
 
-/** Adds the members that `listMembersToCall` leaves out to a conclusion. */
+/** Marks a conclusion as incomplete if a member is out of reach, was not polled, or could not even be listed. */
 export function addUncalledMembers<Data>(
   conclusion: Conclusion<Data>,
   view: DiagnosticContext['view'],
 ): Conclusion<Data> {
+  const { summary, notes } = conclusion;
+  if (!areMembersKnown(view) || hasOnlyLearners(view))
+    return { ...conclusion, isIncomplete: true, summary: `${summary}; no voter returned the member list` };
   const hidden = listOutOfReach(view.members);
-  if (hidden.length === 0) return conclusion;
-  const summary = `${conclusion.summary}; not queried: ${joinLabelsWithCommas(hidden)}`;
-  return { ...conclusion, summary, notes: [...conclusion.notes, `${explainOutOfReach(hidden)}.`] };
+  const unpolled = listUnqueriedVoters(view);
+  const labels = [...hidden.map(({ label }) => label), ...unpolled.map(getMemberLabel)];
+  if (labels.length === 0) return conclusion;
+  return {
+    ...conclusion,
+    isIncomplete: true,
+    summary: `${summary}; not queried: ${labels.join(', ')}`,
+    notes: [
+      ...notes,
+      hidden.length > 0 && `${explainOutOfReach(hidden)}.`,
+      unpolled.length > 0 && `${describeUnqueriedVoters(view)}.`,
+    ],
+  };
 }
 
 export type MemberResult<T> = { readonly member: MemberView; readonly value: T };

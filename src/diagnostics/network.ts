@@ -103,6 +103,7 @@ function conclude(results: readonly RttResult[], view: ClusterView): Conclusion<
   const failed = results.filter(({ value }) => value.error !== undefined);
   return {
     verdict: decideVerdict(results, view, links),
+    isIncomplete: failed.some(({ value }) => value.isDenied) || (slowest === undefined && members.length > 1),
     summary: summarize(results, failed, slowest),
     table: {
       columns: ['MEMBER', 'MIN', 'MEDIAN', 'MAX', 'LEADER', ...members.map((member) => `>${member.label}`)],
@@ -169,19 +170,15 @@ function listPeerLinks(view: ClusterView, members: readonly MemberView[]): Link[
 }
 
 /** Uses the levels of the view, so that configured thresholds apply. */
-function decideVerdict(
-  results: readonly RttResult[],
-
-  view: ClusterView,
-  links: readonly Link[],
-): Level {
+function decideVerdict(results: readonly RttResult[], view: ClusterView, links: readonly Link[]): Level {
   if (results.every(({ value }) => value.statusSeconds.length === 0)) return 'unknown';
   const thresholds = getMetricLevels(view, 'peerRttP99');
   const levels = new Set([
     ...Object.values(view.rtt).flatMap((row) => Object.values(row).map(({ level }) => level)),
     ...links.map(({ seconds }) => withLevel({ value: seconds }, thresholds).level),
   ]);
-  if (results.some(({ value }) => value.error !== undefined) || levels.has('critical')) return 'critical';
+  if (results.some(({ value }) => value.error !== undefined && !value.isDenied) || levels.has('critical'))
+    return 'critical';
   return levels.has('warning') ? 'warning' : 'ok';
 }
 

@@ -86,6 +86,8 @@ type Observation = {
   readonly writes: WritersData & Pick<WritesView, 'others'>;
   readonly source: string;
   readonly hasRejected?: boolean | undefined;
+  /** The watch reached `maxWatchBytes` before the end of the period. */
+  readonly isCutShort?: boolean | undefined;
 };
 
 async function* observeWal(
@@ -148,16 +150,18 @@ async function* observeWatch(
     createProgress(Math.min(second, seconds), seconds, `${member.label} has sent ${formatBytes(bytes)}`),
   );
   const sample = { seconds: (performance.now() - started) / 1000, ...counter.flush() };
-  return { writes: sumWrites([sample]), source: `a watch on all keys (${member.label} sent ${formatBytes(bytes)})` };
+  const source = `a watch on all keys (${member.label} sent ${formatBytes(bytes)})`;
+  return { writes: sumWrites([sample]), source, isCutShort: limitReached.signal.aborted };
 }
 
-function conclude({ writes, source, hasRejected = false }: Observation): Conclusion<WritersData> {
+function conclude({ writes, source, hasRejected = false, isCutShort }: Observation): Conclusion<WritersData> {
   const { seconds, total, writers: ranked, others } = writes;
   const [first] = ranked;
   const shown = ranked.slice(0, maxRows);
   const unlistedRate = sumBy([others, ...ranked.slice(maxRows)], ({ writesPerSecond }) => writesPerSecond);
   return {
     verdict: seconds > 0 ? 'ok' : 'unknown',
+    isIncomplete: isCutShort,
     summary:
       first === undefined
         ? `no writes in ${Math.round(seconds)} s`
@@ -173,6 +177,8 @@ function conclude({ writes, source, hasRejected = false }: Observation): Conclus
       ]),
     },
     notes: [
+      isCutShort &&
+        `The watch stopped early at its limit of ${formatBytes(maxWatchBytes)}. Run this on a member's host.`,
       hasRejected &&
         'etcd applied fewer writes than the WAL has, so it probably rejects some. Run etcdoc check to see why.',
       ranked.some(({ writer }) => writer === undefined) &&

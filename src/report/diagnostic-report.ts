@@ -14,9 +14,11 @@ import { formatIsoTime } from '../util/time.ts';
 import { formatAlignedTable, wrapParagraph, wrapStep } from './text-layout.ts';
 
 export function formatDiagnosticResult(result: DiagnosticResult, view?: ClusterView): PrintableText {
+  // The mark explains why a warning has exit code 3.
+  const mark = result.verdict === 'warning' && result.isIncomplete ? ' (incomplete)' : '';
   const headline = wrapParagraph(
     shortenNamesInResult(result.summary, view),
-    `${severityLabels[result.verdict]} ${result.id}: `,
+    `${severityLabels[result.verdict]} ${result.id}${mark}: `,
   );
   const text = headline + formatDiagnosticDetails(result, view);
   if (result.document === undefined) return cleanLines(text);

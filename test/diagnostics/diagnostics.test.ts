@@ -7,6 +7,7 @@ import { hashKvDiagnostic } from '../../src/diagnostics/hashkv.ts';
 import { healthDiagnostic } from '../../src/diagnostics/health.ts';
 import { networkDiagnostic } from '../../src/diagnostics/network.ts';
 import type { Levels } from '../../src/model/metrics/registry/entry.ts';
+import type { ClusterView } from '../../src/model/view/view.ts';
 import { simulateView } from '../model/causes/views.ts';
 import { makeFakeContext, runToCompletion } from './fake-context.ts';
 import { runWithConsent } from './run-with-consent.ts';
@@ -136,7 +137,7 @@ describe('hashkv', () => {
       hashKvDiagnostic,
       makeFakeContext(view, { c: { hash: 8, compactRevision: 50n } }),
     );
-    expect(result).toMatchObject({ verdict: 'warning', summary: 'hashes could not all be compared at revision 100' });
+    expect(result).toMatchObject({ verdict: 'unknown', summary: 'hashes could not all be compared at revision 100' });
     expect(result?.notes.join()).toContain('compaction');
   });
 
@@ -144,11 +145,16 @@ describe('hashkv', () => {
     const context = makeFakeContext(withLearner, { b: { never: true } });
     const { result } = await runToCompletion(hashKvDiagnostic, context);
     expect(result).toMatchObject({
-      verdict: 'warning',
+      verdict: 'unknown',
       summary: '1 member returned a hash at revision 100; not compared: b',
     });
     expect(result?.notes).toContain('d is a learner, which rejects this request, and is skipped.');
     expect(context.hashedRevisions).toHaveLength(1);
+  });
+
+  test('is critical when hashes differ, even if another member was not compared', async () => {
+    const context = makeFakeContext(view, { b: { hash: 8 }, c: { error: 'refused' } });
+    expect((await runToCompletion(hashKvDiagnostic, context)).result?.verdict).toBe('critical');
   });
 
   test('is unknown without a revision', async () => {
@@ -157,6 +163,32 @@ describe('hashkv', () => {
       (await runToCompletion(hashKvDiagnostic, makeFakeContext(view, { a: down, b: down, c: down }))).result?.verdict,
     ).toBe('unknown');
   });
+});
+
+describe.each([healthDiagnostic, hashKvDiagnostic, networkDiagnostic])('$id', (diagnostic) => {
+  const run = async (cluster: ClusterView) => (await runToCompletion(diagnostic, makeFakeContext(cluster))).result;
+  const hide = (cluster: ClusterView, name: string): ClusterView => {
+    const statusError = { kind: 'address', text: 'private' } as const;
+    const witness = { reason: 'private-port', traffic: 'heard', isRunning: true } as const;
+    const members = cluster.members.map((member) =>
+      member.label === name ? { ...member, sample: { ...member.sample, statusError, witness } } : member,
+    );
+    return { ...cluster, members };
+  };
+
+  test.each<[string, ClusterView, string]>([
+    ['has a private port', hide(view, 'c'), 'not queried: c'],
+    ['was not polled', { ...view, unpolled: [{ id: 'e', name: 'e', learner: false }] }, 'not queried: e'],
+    ['is possibly not listed', { ...view, clusterId: undefined }, 'no voter returned the member list'],
+  ])('is unknown if a voter %s', async (_, cluster, text) =>
+    expect(await run(cluster)).toMatchObject({
+      verdict: 'unknown',
+      isIncomplete: true,
+      summary: expect.stringContaining(text),
+    }),
+  );
+
+  test('is OK with a learner', async () => expect((await run(withLearner))?.verdict).toBe('ok'));
 });
 
 describe('network', () => {
@@ -194,6 +226,14 @@ describe('network', () => {
     const { result } = await runToCompletion(networkDiagnostic, makeFakeContext(rtt(0.001), { a, b, c }));
     expect(result?.verdict).toBe('ok');
     expect(result?.table?.rows.map((row) => row[4])).toEqual(['-', '-', '-']);
+  });
+
+  test.each([
+    ['one member denies access', { c: { locked: true } }],
+    ['no link was measured', { a: { readsLocked: true }, b: { readsLocked: true }, c: { readsLocked: true } }],
+  ])('is unknown if %s', async (_, members) => {
+    const { result } = await runToCompletion(networkDiagnostic, makeFakeContext({ ...view, rtt: {} }, members));
+    expect(result?.verdict).toBe('unknown');
   });
 
   test('is critical when a member does not respond', async () => {

@@ -1,7 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { makeHealthyView, makeLatestView, makeTroubledView } from '../../lab/samples/views.ts';
+import { toDiagnosticResult } from '../../src/diagnostics/diagnostic.ts';
 import { diagnosticEntries } from '../../src/diagnostics/diagnostics.ts';
-import { assessCluster, levelsToExitCode } from '../../src/model/summary/verdict.ts';
+import { assessCluster, getDiagnosticsExitCode } from '../../src/model/summary/verdict.ts';
 import {
   formatDiagnosticJson,
   formatDiagnosticList,
@@ -73,10 +74,26 @@ describe('the verdict', () => {
     [['ok', 'warning'] as const, 'warning' as const, 1],
     [['unknown', 'critical'] as const, 'critical' as const, 1],
     [['unknown', 'unknown'] as const, 'critical' as const, 3],
-    [['unknown', 'ok'] as const, 'warning' as const, 0],
+    [['unknown', 'ok'] as const, 'warning' as const, 3],
+    [['unknown', 'warning'] as const, 'critical' as const, 3],
+    [['unknown', 'warning'] as const, 'warning' as const, 1],
   ])('for diagnostic levels %j with --fail-on %s is %i', (levels, failOn, code) =>
-    expect(levelsToExitCode(levels, failOn)).toBe(code),
+    expect(
+      getDiagnosticsExitCode(
+        levels.map((verdict) => ({ verdict })),
+        failOn,
+      ),
+    ).toBe(code),
   );
+
+  test.each([
+    ['ok', 'UNKNOWN logs: text\n', 3],
+    ['warning', 'WARN logs (incomplete): text\n', 3],
+    ['critical', 'CRIT logs: text\n', 1],
+  ] as const)('for an incomplete result that is otherwise %s agrees with the text', (verdict, text, code) => {
+    const result = toDiagnosticResult('logs', { verdict, isIncomplete: true, summary: 'text', notes: [], data: null });
+    expect([formatDiagnosticResult(result), getDiagnosticsExitCode([result])]).toEqual([text, code]);
+  });
 });
 
 test('a check without a sample still matches the schema', () => {

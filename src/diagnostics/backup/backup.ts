@@ -4,7 +4,7 @@ import { summarizeNames } from '../../inspect/model/archive.ts';
 import { describeRecordedCopy, formatRecordAge } from '../../model/checks/storage/snapshot-records.ts';
 import { createCommands } from '../../model/commands/commands.ts';
 import { getBackupLocations } from '../../model/commands/distributions.ts';
-import { addManualSteps, prefixStep, type Step } from '../../model/core/step.ts';
+import { addManualSteps, isPresent, prefixStep, type Step } from '../../model/core/step.ts';
 import type { ServerRecords, SnapshotRecords } from '../../model/sample/backup-sample.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { isMonitoring, runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
@@ -124,9 +124,11 @@ function concludeBackup(evidence: BackupEvidence, location: EtcdLocation): Concl
   const problems = assessBackups(evidence);
   const [first, ...others] = problems;
   const intact = findNewestBackup(evidence);
+  const gap = describeGap(evidence, intact);
   return {
     verdict: first?.level ?? 'ok',
-    summary: first?.text ?? summarizeSuccess(evidence, intact),
+    isIncomplete: gap !== undefined || problems.some(({ level }) => level === 'unknown'),
+    summary: [first?.text ?? summarizeSuccess(evidence, intact), gap].filter(isPresent).join('; '),
     table: {
       columns: ['AGE', 'SIZE', 'STATE', 'CHECKSUM', 'REVISION', 'KEYS', 'FILE'],
       rows: checked.map((snapshot) => toRow(snapshot, at)),
@@ -156,6 +158,15 @@ function concludeBackup(evidence: BackupEvidence, location: EtcdLocation): Concl
       points: problems,
     },
   };
+}
+
+/** Says why `intact` is possibly not the newest snapshot. Without one, the problems already say what was not read. */
+function describeGap(evidence: BackupEvidence, intact: CheckedSnapshot | undefined): string | undefined {
+  if (intact === undefined) return undefined;
+  const { checked, denied, partlySearched } = evidence;
+  if (checked.some(({ state, changedAt }) => state === 'unread' && changedAt > intact.changedAt))
+    return 'a newer file was not verified';
+  return denied.length + partlySearched.length > 0 ? 'some directories were not fully searched' : undefined;
 }
 
 function summarizeSuccess(evidence: BackupEvidence, intact: CheckedSnapshot | undefined): string {

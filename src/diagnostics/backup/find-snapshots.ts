@@ -54,7 +54,7 @@ function* searchAll(directories: readonly string[], options: SearchOptions): Gen
         (stat.ino === memberDir?.ino && stat.dev === memberDir.dev);
       // A general backup directory can contain whole file systems.
       const isRelevant = depth === 1 || isForEtcd(path) || /^\d/.test(name);
-      const isSkipped = isInUse || !isRelevant || name === '.metadata';
+      const isSkipped = isInUse || !isRelevant || name === '.metadata' || name === 'lost+found';
       if (isSkipped) ignored.push(`${path}/`);
       return !isSkipped;
     };

@@ -162,6 +162,7 @@ function conclude(
   );
   return {
     verdict: largest.warning === undefined ? 'ok' : 'warning',
+    isIncomplete: isOtherCluster || isCutShort(byBytes),
     summary: largest.warning === undefined ? summary : `${largest.warning}; ${summary}`,
     table: toTable(byBytes, changes, baseline),
     notes: [
@@ -191,6 +192,11 @@ function conclude(
     },
   };
 }
+
+/** An estimate with its range is a result. A resource without a size, its namespaces or a name is not. */
+const isCutShort = (byBytes: readonly CountedGroup[]): boolean =>
+  byBytes[0]?.resource === otherGroups ||
+  byBytes.some(({ size, uncountedKeys }) => size === undefined || uncountedKeys > 0);
 
 type Total = { readonly count: number; readonly bytes: number; readonly isExact: boolean };
 

@@ -67,13 +67,22 @@ export function reportObject(stored: StoredKey, showValue: boolean): ObjectRepor
 /** With several keys, each key's notes become comments above its document. */
 export function concludeObjects(reports: readonly ObjectReport[]): Conclusion<ObjectData> {
   const [first] = reports;
+  const isIncomplete = reports.some(({ description }) => isUnreadable(description));
   if (first !== undefined && reports.length === 1) {
     const { description, notes, document } = first;
-    return { verdict: 'ok', summary: summarize(description), notes, document, data: wrapBigInts(description) };
+    return {
+      verdict: 'ok',
+      isIncomplete,
+      summary: summarize(description),
+      notes,
+      document,
+      data: wrapBigInts(description),
+    };
   }
   const bytes = sumBy(reports, ({ description }) => description.bytes);
   return {
     verdict: 'ok',
+    isIncomplete,
     summary: `${formatInteger(reports.length)} values, ${formatBytes(bytes)}`,
     notes: [],
     document: reports
@@ -82,6 +91,10 @@ export function concludeObjects(reports: readonly ObjectReport[]): Conclusion<Ob
     data: { objects: reports.map(({ description, notes }) => wrapBigInts({ ...description, notes })) },
   };
 }
+
+/** The owner and the writers of such a value are unknown. */
+const isUnreadable = ({ encoding, metadata }: ObjectDescription): boolean =>
+  encoding === 'encrypted' || (encoding === 'protobuf' && metadata === undefined);
 
 /** For a full object, etcd's metadata goes into comments, so that the document can be encoded again. */
 function formatDocument({ object, storedAs, bodyNotShown: _, ...description }: ObjectDescription): string {

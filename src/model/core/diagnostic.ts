@@ -71,10 +71,12 @@ export type DiagnosticEvent<Data = unknown> =
   | { readonly kind: 'progress'; readonly done: number; readonly total: number; readonly text: string }
   | { readonly kind: 'result'; readonly result: DiagnosticResult<Data> };
 
-/** Logic reads only `verdict` and `data`. The other fields are for display. */
+/** Logic reads only `verdict`, `isIncomplete` and `data`. The other fields are for display. */
 export type DiagnosticResult<Data = unknown> = {
   readonly id: string;
   readonly verdict: Level;
+  /** A member, file or other part of the question was not read. The verdict is then never `ok`. */
+  readonly isIncomplete?: boolean | undefined;
   readonly summary: string;
   readonly table?: { readonly columns: readonly string[]; readonly rows: readonly (readonly string[])[] } | undefined;
   /** Further lines of evidence or advice. */

@@ -1,4 +1,4 @@
-import { joinNames, plural } from '../../util/format.ts';
+import { joinLabels, joinNames, plural } from '../../util/format.ts';
 import { capitalize } from '../../util/strings.ts';
 import { findCauseDefinition } from '../causes/causes.ts';
 import { describeLearners } from '../checks/members/membership.ts';
@@ -6,7 +6,7 @@ import { describeLeaderlessEndpoints } from '../checks/raft/quorum.ts';
 import { describeNospaceImpact } from '../checks/storage/alarms.ts';
 import { findActiveMaintenance } from '../maintenance/progress.ts';
 import { findVoterProblem } from '../maintenance/voter-problems.ts';
-import { areMembersKnown, isReconnecting, isUnobservable, seesLeader } from '../sample/access.ts';
+import { areAlarmsHidden, areMembersKnown, isReconnecting, isUnobservable, seesLeader } from '../sample/access.ts';
 import { findDenialReason } from '../sample/connection-errors.ts';
 import { listUnexplained } from '../view/cause.ts';
 import { lacksCertificates, noEtcdSteps, noEtcdText, partialViewText } from '../view/failed-discovery.ts';
@@ -20,6 +20,7 @@ import {
   isVoter,
   listLeaderlessEndpoints,
   listMissingVoters,
+  listUnknownVoters,
   listUnqueriedVoters,
 } from '../view/quorum.ts';
 import { assessReads, assessService, describeService } from '../view/service.ts';
@@ -236,6 +237,17 @@ const clusterStates: readonly StateDefinition[] = [
     isGeneric: true,
     headline: () => 'Some members cannot be queried through Kubernetes.',
     stillWorks: 'Fault tolerance is unknown.',
+  },
+  {
+    label: 'UNKNOWN',
+    level: 'unknown',
+    applies: (view) =>
+      listUnknownVoters(view).length > 0 &&
+      view.quorum.state === 'ok' &&
+      !areAlarmsHidden(view.members.map(({ sample }) => sample)),
+    isGeneric: true,
+    headline: (view) => `The state of ${joinLabels(listUnknownVoters(view))} is unknown.`,
+    stillWorks: 'The cluster has quorum. Fault tolerance is unknown.',
   },
   {
     label: 'UNKNOWN',

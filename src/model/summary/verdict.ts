@@ -1,7 +1,14 @@
+import type { DiagnosticResult } from '../core/diagnostic.ts';
 import { getWorstSeverity, type Level, type Severity } from '../core/severity.ts';
 import { areAlarmsHidden, isReconnecting, isUnobservable, seesLeader } from '../sample/access.ts';
 import { awaitsWitness, hasIssue } from '../view/members/member-state.ts';
-import { getBestCaseMargin, hasUnseenNode, listLeaderlessEndpoints, listUnqueriedVoters } from '../view/quorum.ts';
+import {
+  getBestCaseMargin,
+  hasUnseenNode,
+  listLeaderlessEndpoints,
+  listUnknownVoters,
+  listUnqueriedVoters,
+} from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 
 export type ClusterVerdict = 'healthy' | 'degraded' | 'unhealthy' | 'unknown';
@@ -25,8 +32,7 @@ export type ClusterAssessment = { readonly verdict: ClusterVerdict; readonly exi
 export function assessCluster(view: ClusterView | undefined, failOn: FailOn = 'critical'): ClusterAssessment {
   if (view === undefined || !(hasMeasurement(view) || hasLocalProof(view))) return { verdict: 'unknown', exitCode: 3 };
   const worst = findWorstSeverity(view);
-  if (worst !== 'critical' && (!hasEnoughVoters(view) || !canReadAlarms(view) || hasUnseenNode(view)))
-    return { verdict: 'unknown', exitCode: 3 };
+  if (worst !== 'critical' && !isEstablished(view)) return { verdict: 'unknown', exitCode: 3 };
   const hasWarning = worst === 'warning' || view.findings.some(({ isUsual }) => isUsual);
   const fails = worst === 'critical' || (hasWarning && failOn === 'warning');
   return { verdict: verdicts[worst], exitCode: fails ? 1 : 0 };
@@ -67,6 +73,10 @@ const hasMeasurement = (view: ClusterView): boolean =>
 const hasLocalProof = ({ findings }: ClusterView): boolean =>
   findings.some(({ check, severity }) => check === 'local-node' && severity === 'critical');
 
+/** A voter in an unknown state can be down, and its cluster one failure from an outage. */
+const isEstablished = (view: ClusterView): boolean =>
+  hasEnoughVoters(view) && canReadAlarms(view) && !hasUnseenNode(view) && listUnknownVoters(view).length === 0;
+
 /** Whether enough voters were queried, or the missing ones really failed rather than being hidden from etcdoc. */
 const hasEnoughVoters = ({ quorum, members, unpolled }: ClusterView): boolean =>
   quorum.voters > 0 &&
@@ -92,8 +102,11 @@ const verdicts: Readonly<Record<Severity, ClusterVerdict>> = {
   info: 'healthy',
 };
 
-/** The exit code for several diagnostics: 1 if any reaches `failOn`, 3 if all are unknown. */
-export function levelsToExitCode(levels: readonly Level[], failOn: FailOn = 'critical'): ExitCode {
-  if (levels.includes('critical') || (failOn === 'warning' && levels.includes('warning'))) return 1;
-  return levels.every((level) => level === 'unknown') ? 3 : 0;
+/** The exit code for several diagnostics: 1 if any reaches `failOn`, and 0 only if every result is established. */
+export function getDiagnosticsExitCode(
+  results: readonly Pick<DiagnosticResult, 'verdict' | 'isIncomplete'>[],
+  failOn: FailOn = 'critical',
+): ExitCode {
+  if (results.some(({ verdict }) => verdict === 'critical' || verdict === failOn)) return 1;
+  return results.some(({ verdict, isIncomplete }) => verdict === 'unknown' || isIncomplete) ? 3 : 0;
 }

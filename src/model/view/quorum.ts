@@ -113,3 +113,7 @@ export function describeUnqueriedVoters(view: Pick<ClusterView, 'unpolled'>): st
 /** Whether etcdoc has only a kubeconfig, and a node is neither readable nor known to be up or down. */
 export const hasUnseenNode = ({ kubernetes, members }: Pick<ClusterView, 'kubernetes' | 'members'>): boolean =>
   kubernetes !== undefined && members.some(({ sample }) => isUnobservable(sample) && !isReconnecting(sample));
+
+/** The voters that are neither known to be up nor known to be down. A tunnel that only reconnects hides nothing yet. */
+export const listUnknownVoters = ({ members }: Pick<ClusterView, 'members'>): readonly MemberView[] =>
+  members.filter((member) => isVoter(member) && member.state.kind === 'unknown' && !isReconnecting(member.sample));

@@ -250,7 +250,7 @@ describe('a planted secret never appears in output', () => {
 
 test('reports the provider of an encrypted object', async () => {
   const { text } = await printObject(encodeEncryptedObject(40), true, '/registry/configmaps/a/b');
-  expect(text).toMatch(/^# OK object: encrypted by the API server's aescbc provider/);
+  expect(text).toMatch(/^# UNKNOWN object: encrypted by the API server's aescbc provider/);
   expect(load(text)).toMatchObject({ encoding: 'encrypted', encryptedBy: { provider: 'aescbc', key: 'key1' } });
 });
 

@@ -18,7 +18,7 @@ import { timings } from '../../../model/core/timings.ts';
 import { getBackupThresholds } from '../../../model/metrics/thresholds.ts';
 import { screenOptions } from '../../../model/monitor.ts';
 import type { ClusterSample } from '../../../model/sample/sample.ts';
-import { assessCluster, levelsToExitCode } from '../../../model/summary/verdict.ts';
+import { assessCluster, getDiagnosticsExitCode } from '../../../model/summary/verdict.ts';
 import type { ClusterView } from '../../../model/view/view.ts';
 import { formatDiagnosticJson, formatDiagnosticResult } from '../../../report/diagnostic-report.ts';
 import { raceAbort, startDeadline } from '../../../system/deadline.ts';
@@ -136,7 +136,7 @@ async function runDiagnostics(
       gaps.push({ part: diagnostic.id, reason: outcome.summary, isDiagnostic: true });
   }
   if (results.length === 0) return { files: [], gaps };
-  const exitCode = levelsToExitCode(results.map(({ verdict }) => verdict));
+  const exitCode = getDiagnosticsExitCode(results);
   const about =
     results.flatMap(({ id }) => (gaps.some(({ part }) => part === id) ? [] : id)).join(', ') || 'no results';
   const json = formatDiagnosticJson(results, Date.now(), exitCode);

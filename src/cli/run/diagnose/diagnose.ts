@@ -17,7 +17,7 @@ import type { DiagnosticResult, LoadSize } from '../../../model/core/diagnostic.
 import { getBackupThresholds } from '../../../model/metrics/thresholds.ts';
 import type { MonitorOptions } from '../../../model/monitor.ts';
 import { isOnThisHost } from '../../../model/sample/access.ts';
-import { type FailOn, levelsToExitCode } from '../../../model/summary/verdict.ts';
+import { type FailOn, getDiagnosticsExitCode } from '../../../model/summary/verdict.ts';
 import { explainNoMember } from '../../../model/view/members/members.ts';
 import type { ClusterView } from '../../../model/view/view.ts';
 import {
@@ -135,8 +135,7 @@ async function runAll(
     results.push(result);
     cancelled.throwIfAborted();
   }
-  const verdicts = results.map(({ verdict }) => verdict);
-  const exitCode = levelsToExitCode(verdicts, flags.failOn);
+  const exitCode = getDiagnosticsExitCode(results, flags.failOn);
   if (flags.output === 'json') await print(formatDiagnosticJson(results, Date.now(), exitCode));
   return exitCode;
 }
@@ -220,9 +219,9 @@ const confirmSlowDisk: SamplingExtension = {
 
 function toFailedResult({ id }: Diagnostic, error: unknown): DiagnosticResult<never> {
   const cause = error instanceof UsageError ? error.cause : error;
-  if (!(cause instanceof InputError && cause.fix))
-    return toDiagnosticResult(id, concludeUnknown(`could not run: ${errorMessage(error)}`));
-  return toDiagnosticResult<never>(id, { ...concludeUnknown(`could not run: ${cause.reason}`), notes: [cause.fix] });
+  const hasFix = cause instanceof InputError && cause.fix !== undefined;
+  const conclusion = concludeUnknown(`could not run: ${hasFix ? cause.reason : errorMessage(error)}`);
+  return toDiagnosticResult<never>(id, { ...conclusion, isIncomplete: true, notes: [hasFix && cause.fix] });
 }
 
 /** Returns the prepared run, or the reason why the diagnostic cannot run. */
