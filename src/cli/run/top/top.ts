@@ -307,12 +307,11 @@ async function runBatch(options: BatchOptions): Promise<number> {
   let blocks = 0;
   let lastProblem: string | undefined;
   let newest = -1;
-  let hasReader = true;
   const printBlock = async () => {
     const view = monitor.latest;
     if (view === undefined || blocks === count) return;
     blocks += 1;
-    hasReader = await print(format(view, { failOn: 'critical' }, blocks === 1));
+    const hasReader = await print(format(view, { failOn: 'critical' }, blocks === 1));
     if (!hasReader || blocks === count) session.stop();
   };
   session.subscribe(async () => {
@@ -326,6 +325,5 @@ async function runBatch(options: BatchOptions): Promise<number> {
   });
   await session.run();
   if (blocks === 0) await printBlock();
-  // A closed pipe is not an error.
-  return hasReader ? assessCluster(monitor.latest).exitCode : 0;
+  return assessCluster(monitor.latest).exitCode;
 }
