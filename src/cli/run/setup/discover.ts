@@ -9,6 +9,7 @@ import {
 import { canSeePath, canSeeProcesses, detectVisibility } from '../../../collector/discovery/visibility.ts';
 import { listUnreadableCertificates, readCertificateExpiries } from '../../../collector/poll/certificate-expiry.ts';
 import { listKubeconfigs } from '../../../model/commands/distributions.ts';
+import type { ExitCode } from '../../../model/summary/verdict.ts';
 import { wrapParagraph } from '../../../report/text-layout.ts';
 import { isReadable } from '../../../system/regular-file.ts';
 import { clean, cleanLines, formatJson, type PrintableText, redactUrls } from '../../../text/clean.ts';
@@ -21,7 +22,7 @@ import { print } from '../../process/standard-output.ts';
 
 export type DiscoverFlags = { readonly output: 'text' | 'json'; readonly hostRoot?: string | undefined };
 
-/** Prints every location that was searched. Returns 0 if etcd was found. */
+/** Prints every location that was searched. */
 export async function runDiscoverCommand({ output, hostRoot }: DiscoverFlags): Promise<number> {
   const root = resolveHostRoot(readSettings(['hostRoot'], { hostRoot }, process.env, undefined));
   const discovery = discover({ hostRoot: root, all: true });
@@ -41,7 +42,14 @@ export async function runDiscoverCommand({ output, hostRoot }: DiscoverFlags): P
       !(path.startsWith('/proc/') ? canSeeProcesses(visibility) : canSeePath(visibility, join(root, path))),
   };
   await print(output === 'json' ? formatJsonReport(report, root) : formatText(report));
-  return discovery.chosen === undefined ? 1 : 0;
+  return getDiscoveryExitCode(report);
+}
+
+/** A location that could not be read can hide an etcd, or the one that should have been chosen. */
+function getDiscoveryExitCode({ chosen, skipped, candidates, isInvisible }: DiscoveryReport): ExitCode {
+  if (skipped !== undefined) return 3;
+  if (chosen !== undefined) return 0;
+  return candidates.some(isInvisible) ? 3 : 1;
 }
 
 type DiscoveryReport = Discovery & {

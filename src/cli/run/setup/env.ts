@@ -91,7 +91,7 @@ export async function runEnvCommand(flags: EnvFlags): Promise<number> {
   const isPiped = process.stdout.isTTY !== true;
   const hint = `# to use them: ${shell.formatEval(plan.connection.envFlags ? ` ${plan.connection.envFlags}` : '')}`;
   await print(cleanLines([...lines, ...(isPiped ? [] : [hint])].map((line) => `${clean(line)}\n`).join('')));
-  return 0;
+  return problem === undefined ? 0 : 3;
 }
 
 type ExportedEndpoints = {
