@@ -2,6 +2,7 @@ import { type DefragPlan, planDefrag } from '../model/maintenance/defrag-plan.ts
 import { formatBytes, orDash } from '../util/format.ts';
 import { sumBy } from '../util/math.ts';
 import type { Conclusion, Diagnostic } from './diagnostic.ts';
+import { addUncalledMembers } from './member-calls.ts';
 
 export const defragPlanDiagnostic: Diagnostic<DefragPlan> = {
   id: 'defrag-plan',
@@ -15,7 +16,7 @@ export const defragPlanDiagnostic: Diagnostic<DefragPlan> = {
     ['Show the steps that defrag would run', 'etcdoc defrag --cluster --dry-run'],
   ],
   isHidden: true,
-  run: async ({ view }) => conclude(planDefrag(view)),
+  run: async ({ view }) => addUncalledMembers(conclude(planDefrag(view)), view),
 };
 
 function conclude(plan: DefragPlan): Conclusion<DefragPlan> {
@@ -24,6 +25,7 @@ function conclude(plan: DefragPlan): Conclusion<DefragPlan> {
   const hasMembers = steps.length + skipped.length > 0;
   return {
     verdict: decideVerdict(hasMembers, steps.length > 0 || warnings.length > 0),
+    isIncomplete: skipped.some(({ sizeBytes, inUseBytes }) => sizeBytes === undefined || inUseBytes === undefined),
     summary:
       steps.length > 0
         ? `${steps.length} of ${steps.length + skipped.length} members would benefit, freeing ${formatBytes(freedBytes)}`
