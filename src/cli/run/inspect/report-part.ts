@@ -7,7 +7,13 @@ import { wrapLabeled, wrapParagraph } from '../../../report/text-layout.ts';
 import { shorten } from '../../../text/shorten.ts';
 import { getNested, getOwn, tryParseJson } from '../../../util/json.ts';
 
-type SavedResult = { readonly id: string; readonly level: Level; readonly summary: string; readonly notes: string[] };
+type SavedResult = {
+  readonly id: string;
+  readonly level: Level;
+  readonly summary: string;
+  readonly notes: string[];
+  readonly isIncomplete?: true;
+};
 
 /** A saved `check -o json` or `diagnose -o json`. `path` is the file or archive on disk. */
 export type SavedJsonReport = {
@@ -52,7 +58,7 @@ export function buildReportPart(report: SavedJsonReport, logLevel: Level | undef
     title: 'Saved report',
     level,
     headline,
-    isIncomplete: counted.some((result) => result.level === 'unknown'),
+    isIncomplete: counted.some((result) => result.level === 'unknown' || (result.isIncomplete && !isBundle)),
     details: shown.map(formatResult).join('') + wrapLabeled([name], 'Read: '),
     json: [{ path, kind: 'report', report: { name, results }, judgement: { level, headline } }],
   };
@@ -67,7 +73,9 @@ const formatResult = (result: SavedResult): string =>
 function readDiagnostic(result: unknown): SavedResult[] {
   const [id, level, summary] = ['id', 'verdict', 'summary'].map((key) => toText(getNested(result, key)));
   if (!id || !summary || level === undefined || !Object.hasOwn(levelRank, level)) return [];
-  return [{ id, level: level as Level, summary, notes: toList(getNested(result, 'notes')).map(toText) }];
+  const notes = toList(getNested(result, 'notes')).map(toText);
+  const isIncomplete = getNested(result, 'isIncomplete') === true;
+  return [{ id, level: level as Level, summary, notes, ...(isIncomplete && { isIncomplete }) }];
 }
 
 function readCheck(report: unknown): SavedResult[] {
