@@ -8,6 +8,7 @@ import {
   type WrittenKey,
   weighWrites,
 } from '../../model/sample/writes-sample.ts';
+import { maskKey } from '../../text/key-mask.ts';
 import { shorten } from '../../text/shorten.ts';
 import { getOrCreate } from '../../util/collections.ts';
 import { createAuthorFinder } from '../etcd-files/authorship.ts';
@@ -84,7 +85,7 @@ export function createWriteCounter(skipNodes = false, isServerName?: IsServerNam
   };
 
   const addWrite = (write: KeyWrite, user: string | undefined, listener: WalListener | undefined, weight: number) => {
-    const { key, scope } = parseCached(formatKey(write.key));
+    const { key, scope } = parseCached(formatKey(maskKey(write.key)));
     // Otherwise etcdoc would be the main writer of a quiet cluster.
     if (isBookkeepingKey(key)) return;
     const { writer, owner, changedAt } = findAuthor(write, scope, user);

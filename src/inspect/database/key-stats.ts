@@ -2,6 +2,7 @@ import { readRevision, readStoredKey } from '../../collector/etcd-files/database
 import { parseKeyScope } from '../../collector/etcd-files/keys.ts';
 import { decodeUtf8 } from '../../collector/etcd-files/protobuf-fields.ts';
 import { otherNamespaces } from '../../model/sample/writes-sample.ts';
+import { maskKey } from '../../text/key-mask.ts';
 import { shorten } from '../../text/shorten.ts';
 import type { DatabaseSummary } from '../model/database.ts';
 import { createKeyHashTable } from './key-hash-table.ts';
@@ -70,7 +71,7 @@ function createTopKeys(length: number) {
     /** Only the highest value of each key counts. */
     offer: (key: Uint8Array, value: number) => {
       if (value <= threshold) return;
-      const name = shorten(decodeUtf8(key));
+      const name = shorten(decodeUtf8(maskKey(key)));
       values.set(name, Math.max(value, values.get(name) ?? 0));
       if (values.size < length) return;
       const last = list()[length];
@@ -114,7 +115,7 @@ function createScopeTable(limits: typeof maxScopes) {
 
   return {
     getId: (key: Uint8Array) => {
-      const { resource, namespace } = parseKeyScope(decodeUtf8(key));
+      const { resource, namespace } = parseKeyScope(decodeUtf8(maskKey(key)));
       return getScopeId(resource, namespace);
     },
     getTotals: (scopeId: number) => scopes[scopeId - 1] ?? others,

@@ -4,6 +4,7 @@ import { decodeUtf8 } from '../../collector/etcd-files/protobuf-fields.ts';
 import { classifyEntry, readRequest } from '../../collector/etcd-files/raft-requests.ts';
 import type { RaftEntry } from '../../collector/etcd-files/wal-file.ts';
 import type { KeyWrite } from '../../collector/transport/key-write.ts';
+import { maskKey } from '../../text/key-mask.ts';
 import { shorten } from '../../text/shorten.ts';
 import type { DescribedEntry, DescribedWrite } from '../model/wal.ts';
 
@@ -28,7 +29,7 @@ function describeWrites(data: Uint8Array, resolveAuthor: typeof findAuthor): Des
 
 /** `user` is the authenticated etcd user. */
 export function describeWrite(write: KeyWrite, user: string | undefined, resolveAuthor = findAuthor): DescribedWrite {
-  const key = decodeUtf8(write.key);
+  const key = decodeUtf8(maskKey(write.key));
   const scope = parseKeyScope(key);
   const { resource, namespace } = scope;
   const { writer, changedAt } = resolveAuthor(write, scope, user);

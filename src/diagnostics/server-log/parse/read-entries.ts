@@ -1,3 +1,4 @@
+import { maskLogKeys } from '../../mask-log-keys.ts';
 import { createLineClassifier } from './classify.ts';
 import { copyString } from './line-meta.ts';
 import type { LogEntryHandler } from './log-entry.ts';
@@ -27,7 +28,7 @@ export async function readLogEntries(
 export function createEntryReader(origin: LogOrigin, emit: LogEntryHandler) {
   const times = createTimeResolver(origin);
   const names = { getProgram: memoize(classifyProgram), internSource: memoize((name) => name) };
-  const classifier = createLineClassifier(times, names, emit, origin.needsProof);
+  const classifier = createLineClassifier(times, names, maskLogKeys(emit), origin.needsProof);
   const splitter = createRecordSplitter(createUnwrapper(names.getProgram, classifier.add));
   return {
     write: splitter.write,
