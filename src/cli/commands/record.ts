@@ -73,7 +73,7 @@ export function createBundleCommand(): Command {
     ],
     notes: [
       `A bundle has the report of check, a ${timings.bundleSeconds}-second recording, the read-only diagnostics and the last day of the server log. It takes about a minute. Diagnostics that read a whole database run only on a healthy cluster.`,
-      'It has host names, addresses and key names, but no stored values, private keys, passwords or tokens. Only its owner can read the file.',
+      'It has host names, addresses and the keys of Kubernetes, but no stored values, private keys, passwords or tokens. Of other keys, it has only the first word and a hash. Only its owner can read the file.',
     ],
     exitCodes: [
       ['0', 'the bundle was written, whatever the health of the cluster'],

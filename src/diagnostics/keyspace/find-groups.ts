@@ -10,6 +10,7 @@ import {
   unboundedKey,
 } from '../../collector/transport/grpc/key-ranges.ts';
 import type { KeyRange } from '../../collector/transport/grpc/rpcs.ts';
+import { maskKey } from '../../text/key-mask.ts';
 import { sumBy } from '../../util/math.ts';
 
 /** A Kubernetes resource, or other keys with a common prefix. */
@@ -65,7 +66,7 @@ export async function* findKeyGroups(fetchKeys: FetchKeys): AsyncGenerator<KeyGr
       from = to;
       continue;
     }
-    const text = decodeUtf8(first.key);
+    const text = decodeUtf8(maskKey(first.key));
     const { resource, kubernetes } = parseKeyScope(text);
     const range = { key: first.key, end: findGroupEnd(first.key) };
     const count = isSameRangeEnd(range.end, to)

@@ -3,6 +3,7 @@ import { EtcdError } from '../../collector/transport/etcd-error.ts';
 import { grpcCodes } from '../../collector/transport/grpc/grpc-call.ts';
 import type { KeyRange } from '../../collector/transport/grpc/rpcs.ts';
 import { walkRange } from '../../collector/transport/grpc/walk-range.ts';
+import { maskKey } from '../../text/key-mask.ts';
 import { shorten } from '../../text/shorten.ts';
 import { clamp, sumBy } from '../../util/math.ts';
 import { runToEnd } from '../diagnostic.ts';
@@ -72,5 +73,5 @@ function addObject(totals: ReadTotals, key: Uint8Array, size: Omit<LargeObject, 
   totals.bytes += size.bytes;
   if (totals.largest?.isLowerBound) return;
   if (size.isLowerBound || size.bytes > (totals.largest?.bytes ?? 0))
-    totals.largest = { key: shorten(decodeUtf8(key)), ...size };
+    totals.largest = { key: shorten(decodeUtf8(maskKey(key))), ...size };
 }

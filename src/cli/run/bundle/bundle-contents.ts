@@ -30,7 +30,7 @@ export function formatBundleSummary(bundle: Bundle, path: string, bytes: number)
 }
 
 const privacyNote =
-  'The bundle has host names, addresses, file paths, user names and key names, but no stored values, private keys, passwords or tokens. In the text of a log message, a secret can be recognized only by its label or form.';
+  'The bundle has host names, addresses, file paths, user names and the keys of Kubernetes, but no stored values, private keys, passwords or tokens. Of other keys, it has only the first word and a hash. In the text of a log message, a secret can be recognized only by its label or form.';
 
 function formatSections({ files, gaps }: Bundle): readonly string[] {
   const width = Math.max(0, ...files.map(({ name }) => name.length));

@@ -2,6 +2,7 @@ import { findLocalEtcd } from '../../../collector/discovery/local-etcd.ts';
 import { formatRecording } from '../../../collector/recording/recorder.ts';
 import type { LocalConnection } from '../../../collector/wal/local-connection.ts';
 import { logCopier } from '../../../diagnostics/bundle/copy-log.ts';
+import { createKeyHasher } from '../../../diagnostics/bundle/hash-keys.ts';
 import { readHostFacts } from '../../../diagnostics/bundle/host-facts.ts';
 import { type Diagnostic, toDiagnosticResult } from '../../../diagnostics/diagnostic.ts';
 import { diagnostics } from '../../../diagnostics/diagnostics.ts';
@@ -24,6 +25,7 @@ import { formatDiagnosticJson, formatDiagnosticResult } from '../../../report/di
 import { raceAbort, startDeadline } from '../../../system/deadline.ts';
 import { cleanLines } from '../../../text/clean.ts';
 import { errorMessage } from '../../../text/errors.ts';
+import { setKeyMask } from '../../../text/key-mask.ts';
 import { redactSecrets } from '../../../text/secrets.ts';
 import { plural } from '../../../util/format.ts';
 import { autoDiagnose, createConnector } from '../../options/read-connection.ts';
@@ -36,6 +38,7 @@ type Task = { readonly cancelled: AbortSignal; readonly show: (text: string) => 
 
 /** A part that fails becomes a gap with its reason. Rejects only if canceled, or if there is no address to try. */
 export async function collectBundle(check: CheckSetup, cancelled: AbortSignal): Promise<Bundle> {
+  using _ = setKeyMask(createKeyHasher());
   const connection = await raceAbort(cancelled, createConnector(check.plan)());
   const progress = openProgress();
   const runStep = <Result>(title: string, work: (task: Task) => Promise<Result>): Promise<Result> => {
