@@ -24,6 +24,10 @@ test('check and diagnose detect a frozen member without hanging', async () => {
       expect(hashkv.summary).toContain(`2 members have the same hash`);
       expect(hashkv.summary).toContain(`not compared: ${frozen.name}`);
     });
+    expect(await run('diagnose', 'hashkv', '--command-timeout', '2s')).toMatchObject({
+      code: 3,
+      stdout: expect.stringMatching(/^UNKNOWN hashkv: /),
+    });
   } finally {
     resume(frozen);
   }

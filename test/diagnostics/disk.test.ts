@@ -58,6 +58,15 @@ test('does not call the cluster healthy beside a slow disk', () => {
   expect(conclude({ view: makeHealthyView() }).notes).not.toContainEqual(expect.stringMatching(/^Now: /));
 });
 
+test.each([{ deniedProcesses: 3 }, { hiddenProcesses: 'this pod cannot see them' }])(
+  'does not rule out other writers with %j',
+  (change) =>
+    expect(conclude({ writers: [etcd], ...change })).toMatchObject({
+      isIncomplete: true,
+      summary: expect.stringContaining('other writers are unknown'),
+    }),
+);
+
 test('does not blame writers to another disk', () => {
   const { summary, notes } = conclude({ writers: [{ ...backup, onSameDisk: false }, etcd] });
   expect(summary).toMatch(/; no other process writes much to it$/);

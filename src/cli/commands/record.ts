@@ -78,7 +78,7 @@ export function createBundleCommand(): Command {
     exitCodes: [
       ['0', 'the bundle was written, whatever the health of the cluster'],
       ['2', 'invalid usage, or the file exists or cannot be created'],
-      ['3', 'the bundle could not be written'],
+      ['3', 'the bundle lacks a part that could not be read, or it could not be written'],
     ],
   });
   return setRunner(addConnectionFlags(command), async () => (await import('../run/bundle/bundle.ts')).runBundleCommand);

@@ -54,24 +54,27 @@ export const logCopier: Diagnostic<readonly LogFileCopy[]> = {
   examples: [],
   async *run(context) {
     const tail = createTail();
-    const gaps = yield* copyServerLog(context, tail.add);
+    const { gaps, isIncomplete } = yield* copyServerLog(context, tail.add);
     const notes = [...gaps, ...(yield* copyHostLogs(context, tail.add))];
     if (context.signal.aborted) return undefined;
     const { lines, isCut } = tail.finish();
-    if (lines.length === 0) return concludeUnknown(notes.join(' '));
+    if (lines.length === 0) return { ...concludeUnknown(notes.join(' ')), isIncomplete };
     const cut = isCut && `Only the newest ${formatBytes(maxCopyChars)} are included.`;
-    return { verdict: 'ok', summary: '', notes: [...notes, cut], data: splitIntoFiles(lines) };
+    return { verdict: 'ok', isIncomplete, summary: '', notes: [...notes, cut], data: splitIntoFiles(lines) };
   },
 };
 
 type AddLine = (line: CopiedLine) => void;
 
-/** Returns what is missing. */
-async function* copyServerLog(context: HostContext, add: AddLine): AsyncGenerator<Progress, readonly string[]> {
+/** `gaps` says what is missing. `isIncomplete` is set if a log exists but could not be read. */
+type LogGaps = { readonly gaps: readonly string[]; readonly isIncomplete?: boolean };
+
+async function* copyServerLog(context: HostContext, add: AddLine): AsyncGenerator<Progress, LogGaps> {
   const { location, log, signal } = context;
   const [locations, since] = [getLogLocations(location), resolveLocalSince(log)];
   const { sources, limitNote } = await runDeferredReads(() => findServerLog(locations, location, since));
-  if (sources.length === 0) return [explainInvisibleLog(locations, location) ?? describeMissingLog(locations)];
+  if (sources.length === 0)
+    return { gaps: [explainInvisibleLog(locations, location) ?? describeMissingLog(locations)] };
   // A journal is read newest first.
   const isJournal = sources.some(({ bytes }) => bytes === undefined);
   let count = 0;
@@ -92,9 +95,9 @@ async function* copyServerLog(context: HostContext, add: AddLine): AsyncGenerato
   });
   const gaps = [...failures.map(formatStep), ...(limitNote === undefined || hasOlder ? [] : [limitNote])];
   if (count > 0) for (const gap of gaps) add({ at: Date.now(), order: 0, text: formatGapRecord(gap, undefined) });
-  if (count > 0 || gaps.length > 0) return gaps;
+  if (count > 0 || gaps.length > 0) return { gaps, isIncomplete: failures.length > 0 };
   const hint = isJournal && process.geteuid?.() !== 0 ? `; ${journalAccessHint}` : '';
-  return [`No line from the last day is in ${sources.map(({ name }) => name).join(', ')}${hint}.`];
+  return { gaps: [`No line from the last day is in ${sources.map(({ name }) => name).join(', ')}${hint}.`] };
 }
 
 /** Adds the exits that the runtime and the kernel report, and what RKE2 and the API server say about etcd. */

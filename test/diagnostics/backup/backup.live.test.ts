@@ -293,9 +293,10 @@ describe('in an explicit directory', () => {
   test('a recent uninspected snapshot is reported as neither intact nor missing', async () => {
     write('mine/new.age', encrypted);
     write('mine/old.db', intact, 5);
-    expect((await runWithBackupPath()).summary).toBe(
-      'the newest snapshot that was verified is intact and 5h00m old: 40 keys',
-    );
+    expect(await runWithBackupPath()).toMatchObject({
+      verdict: 'unknown',
+      summary: 'the newest snapshot that was verified is intact and 5h00m old: 40 keys; a newer file was not verified',
+    });
     write('mine/old.db', intact, 50);
     expect((await runWithBackupPath()).verdict).toBe('unknown');
   });
@@ -343,6 +344,8 @@ describe('in an explicit directory', () => {
       verdict: 'unknown',
       summary: `no intact snapshot was found, but ${mine} was only partly searched`,
     });
+    write('mine/old.db', intact, 50);
+    expect(await runWithBackupPath()).toMatchObject({ verdict: 'warning', isIncomplete: true });
   });
 });
 

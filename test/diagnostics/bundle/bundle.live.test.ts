@@ -66,9 +66,7 @@ test('a bundle of each of five faults names the same cause as check, after the c
   await Promise.all([leader, follower].map((member) => restart(cluster, member)));
   await fillQuota(cluster);
   await collect('quota-exhausted');
-  expect(unpack([...bundles.keys()].at(-1) ?? '', bundleFiles.diagnosticsText)).toMatch(
-    /keyspace: .*etcdoc-lab\/fill\//s,
-  );
+  expect(unpack([...bundles.keys()].at(-1) ?? '', bundleFiles.diagnosticsText)).toMatch(/keyspace: .*etcdoc-\*/s);
   await load.stop();
   await cluster.stop();
 
@@ -91,14 +89,14 @@ test('a bundle of each of five faults names the same cause as check, after the c
     });
 });
 
-test('secrets in values, flags, the environment and the log are in no file of the bundle', async () => {
+test('secrets in keys, values, flags, the environment and the log are in no file of the bundle', async () => {
   const [password, value, token] = ['zqpassword', 'zqvalue', 'zqtoken'];
   const [variable, inUrl, inLog] = ['zqvariable', 'zqurl', 'zqlogged'];
   const extraArgs = ['--log-level=debug', `--initial-cluster-token=${token}`];
   const cluster = await startCluster({ version: '3.5', auth: { password }, extraArgs });
   onTestFinished(cluster.stop);
   const [member = expect.fail('no member')] = cluster.members;
-  await member.api.put('/planted/key', value);
+  const keys = ['/sessions/zqkey', '/sessions/zqkey/cart', '/zqkey1/cart', 'session:zqkey', 'zqkey'];
   // etcd logs its variables, and then exits because of the invalid flag.
   const variables = { ETCD_INITIAL_CLUSTER_TOKEN: variable, ETCD_UNKNOWN: variable };
   const { etcd } = await resolveEtcdBinary(member.version);
@@ -109,11 +107,14 @@ test('secrets in values, flags, the environment and the log are in no file of th
   const texts = [...labeledForms.map((form) => form(inLog)), ...unlabeledSecrets.map(embedUnlabeled)];
   // A repeated warning is also quoted in the recording and the report.
   const plant = () => {
+    for (const key of keys) member.api.put(key, value).catch(() => undefined);
     const line = { level: 'warn', ts: new Date().toISOString(), caller: 'etcdserver/server.go:1' };
     appendFileSync(
       member.logFile,
       texts.map((error) => `${JSON.stringify({ ...line, msg: 'planted', error })}\n`).join(''),
     );
+    const slow = { ...line, msg: 'apply request took too long', took: '1s', request: `key:"${keys[0]}"` };
+    appendFileSync(member.logFile, `${JSON.stringify(slow)}\n`);
   };
   const timer = setInterval(plant, 1000);
   onTestFinished(() => clearInterval(timer));
@@ -136,7 +137,10 @@ test('secrets in values, flags, the environment and the log are in no file of th
   for (const name of [bundleFiles.log, bundleFiles.recording, bundleFiles.diagnosticsJson])
     expect(unpack(path, name)).toContain('planted');
   const everything = unpack(path) + stdout + stderr;
-  for (const secret of [...logged, password, value, inUrl, btoa(value)]) expect(everything).not.toContain(secret);
+  const [hashed = expect.fail('no key in the log')] = /\/sessions\/#\w+/.exec(unpack(path, bundleFiles.log)) ?? [];
+  expect(unpack(path, bundleFiles.recording)).toContain(hashed);
+  for (const secret of [...logged, 'zqkey', password, value, inUrl, btoa(value)])
+    expect(everything).not.toContain(secret);
 });
 
 test('the bundle of a killed member has its snapshot and the verdict on its data directory', async () => {
@@ -147,9 +151,13 @@ test('the bundle of a killed member has its snapshot and the verdict on its data
   const reach = ['--endpoints', member.clientUrl];
   mkdirSync(join(root, 'var/backups/etcd'), { recursive: true });
   await runProgram(['snapshot', join(root, 'var/backups/etcd/nightly.db'), ...reach]);
+  await member.api.put('/sessions/zqsession/cart', 'value');
   await kill9(member);
   const path = join(root, 'b.tar.gz');
-  await runProgram(['bundle', path, ...reach, '--data-dir', member.dataDir, '--host-root', root]);
+  const { code } = await runProgram(['bundle', path, ...reach, '--data-dir', member.dataDir, '--host-root', root]);
+  expect(code).toBe(0);
+  expect(unpack(path, bundleFiles.host)).toContain('/sessions/');
+  expect(unpack(path)).not.toContain('zqsession');
   expect(unpack(path, bundleFiles.host)).toMatch(/Free space: \d.*\nOK .*can start.*\nrevision /s);
   expect(unpack(path, bundleFiles.diagnosticsText)).toMatch(/ intact .*nightly\.db/);
 });
@@ -165,7 +173,9 @@ test('with etcd down, a bundle on standard output says what is missing', async (
     '--host-root',
     makeDirectory(),
   );
-  writeFileSync(path, execFileSync(file, args, { stdio: ['ignore', 'pipe', 'ignore'] }));
+  const { status, stdout, stderr } = spawnSync(file, args);
+  expect([status, String(stderr)]).toEqual([3, expect.stringContaining('The bundle is incomplete')]);
+  writeFileSync(path, stdout);
   expect(unpack(path, bundleFiles.contents).replace(/\s+/g, ' ')).toMatch(/no member is reachable.*server log/);
 });
 

@@ -8,7 +8,13 @@ import { formatRfc3339 } from '../../../util/time.ts';
 export type BundleFile = { readonly name: string; readonly text: string; readonly about: string };
 
 /** A part that was skipped or failed. The `part` of a diagnostic is its id. */
-export type BundleGap = { readonly part: string; readonly reason: string; readonly isDiagnostic?: boolean };
+export type BundleGap = {
+  readonly part: string;
+  readonly reason: string;
+  readonly isDiagnostic?: boolean;
+  /** The part could not be read. Otherwise it does not apply here, or a bundle leaves it out by design. */
+  readonly isFailure?: boolean | undefined;
+};
 
 export type Bundle = {
   readonly files: readonly BundleFile[];
@@ -16,6 +22,8 @@ export type Bundle = {
 };
 
 type BundleOrigin = { readonly etcdoc: string; readonly host: string; readonly at: number };
+
+export const listFailedParts = ({ gaps }: Bundle): readonly BundleGap[] => gaps.filter(({ isFailure }) => isFailure);
 
 /** The contents file, for the person who receives the bundle. */
 export function formatBundleContents(bundle: Bundle, { etcdoc, host, at }: BundleOrigin): PrintableText {
@@ -26,7 +34,10 @@ export function formatBundleContents(bundle: Bundle, { etcdoc, host, at }: Bundl
 /** What the command prints. The path is never wrapped, so that it can be copied. */
 export function formatBundleSummary(bundle: Bundle, path: string, bytes: number): PrintableText {
   const name = path === '-' ? 'the bundle to standard output' : clean(quoteShellArg(path));
-  return cleanLines([...formatSections(bundle), `Wrote ${name} (${formatBytes(bytes)})\n`].join('\n'));
+  const failed = listFailedParts(bundle);
+  const warning =
+    failed.length === 0 ? [] : [wrapParagraph(`The bundle is incomplete: it lacks ${listParts(failed)}.`)];
+  return cleanLines([...formatSections(bundle), ...warning, `Wrote ${name} (${formatBytes(bytes)})\n`].join('\n'));
 }
 
 const privacyNote =

@@ -13,7 +13,7 @@ import { runUntilSignal } from '../../process/signals.ts';
 import { print, writeData } from '../../process/standard-output.ts';
 import { version } from '../../process/version.ts';
 import { createDefaultCheck } from '../check/check.ts';
-import { type BundleFile, formatBundleContents, formatBundleSummary } from './bundle-contents.ts';
+import { type BundleFile, formatBundleContents, formatBundleSummary, listFailedParts } from './bundle-contents.ts';
 import { collectBundle } from './collect-bundle.ts';
 
 const writeTimeoutMs = 60_000;
@@ -38,7 +38,7 @@ export async function runBundleCommand(file: string | undefined, flags: Connecti
     const summary = formatBundleSummary({ ...bundle, files }, path, archive.length);
     if (path === '-') process.stderr.write(summary);
     else await print(summary);
-    return 0;
+    return listFailedParts(bundle).length === 0 ? 0 : 3;
   });
 }
 

@@ -19,6 +19,7 @@ import { timings } from '../../../model/core/timings.ts';
 import { getBackupThresholds } from '../../../model/metrics/thresholds.ts';
 import { screenOptions } from '../../../model/monitor.ts';
 import type { ClusterSample } from '../../../model/sample/sample.ts';
+import { getDiagnosis } from '../../../model/summary/diagnosis.ts';
 import { assessCluster, getDiagnosticsExitCode } from '../../../model/summary/verdict.ts';
 import type { ClusterView } from '../../../model/view/view.ts';
 import { formatDiagnosticJson, formatDiagnosticResult } from '../../../report/diagnostic-report.ts';
@@ -58,8 +59,16 @@ export async function collectBundle(check: CheckSetup, cancelled: AbortSignal): 
   const diagnosed = await runStep('4/4 running diagnostics', (task) => runDiagnostics(limited, host.results, task));
   const parts = [recorded, host, diagnosed, log];
   const { discoveryWarning: reason } = connection;
-  const undiscovered = reason === undefined ? [] : [{ part: 'local settings', reason }];
-  return { files: parts.flatMap(({ files }) => files), gaps: [...undiscovered, ...parts.flatMap(({ gaps }) => gaps)] };
+  const undiscovered = reason === undefined ? [] : [{ part: 'local settings', reason, isFailure: true }];
+  // A data directory that no etcd uses explains why the cluster does not respond.
+  const unknown = host.results.length === 0 ? listClusterGaps(view) : [];
+  const gaps = [...undiscovered, ...unknown, ...parts.flatMap((part) => part.gaps)];
+  return { files: parts.flatMap(({ files }) => files), gaps };
+}
+
+function listClusterGaps(view: ClusterView | undefined): readonly BundleGap[] {
+  if (view === undefined || assessCluster(view).verdict !== 'unknown') return [];
+  return [{ part: "the cluster's state", reason: getDiagnosis(view).headline, isFailure: true }];
 }
 
 async function recordCluster(
@@ -107,11 +116,7 @@ async function recordCluster(
     return { view, files, gaps: [] };
   } catch (error) {
     cancelled.throwIfAborted();
-    return {
-      view: undefined,
-      files: [],
-      gaps: [{ part: 'health report and recording', reason: describeFailure(error) }],
-    };
+    return { view: undefined, files: [], gaps: [toGap('health report and recording', toError(error))] };
   }
 }
 
@@ -133,10 +138,9 @@ async function runDiagnostics(
   const gaps: BundleGap[] = [];
   for (const diagnostic of diagnostics) {
     const outcome = explainSkip(diagnostic, input.view) ?? (await runDiagnostic(diagnostic, input, task));
-    if (typeof outcome !== 'string') results.push(outcome);
-    if (typeof outcome === 'string') gaps.push({ part: diagnostic.id, reason: outcome, isDiagnostic: true });
-    else if (outcome.verdict === 'unknown' && outcome.data === null)
-      gaps.push({ part: diagnostic.id, reason: outcome.summary, isDiagnostic: true });
+    if (!isOmission(outcome)) results.push(outcome);
+    if (isOmission(outcome) || outcome.data === null)
+      gaps.push({ ...toGap(diagnostic.id, outcome), isDiagnostic: true });
   }
   if (results.length === 0) return { files: [], gaps };
   const exitCode = getDiagnosticsExitCode(results);
@@ -170,13 +174,13 @@ function explainSkip(
 async function copyLog(input: DiagnosticInput, task: Task): Promise<Bundle> {
   const outcome = await runDiagnostic(logCopier, input, task);
   const part = logCopier.id;
-  if (typeof outcome === 'string') return { files: [], gaps: [{ part, reason: outcome }] };
-  if (outcome.data === null) return { files: [], gaps: [{ part, reason: outcome.summary }] };
+  if (isOmission(outcome) || outcome.data === null) return { files: [], gaps: [toGap(part, outcome)] };
   const files = outcome.data.map(({ lines, ...file }) => ({
     ...file,
     about: `${plural(lines, '# log line')} from and about etcd, redacted`,
   }));
-  return { files, gaps: outcome.notes.map((reason) => ({ part: `part of the ${part}`, reason })) };
+  const isFailure = outcome.isIncomplete;
+  return { files, gaps: outcome.notes.map((reason) => ({ part: `part of the ${part}`, reason, isFailure })) };
 }
 
 /** `results` has the verdict on the data directory if the local etcd is down. */
@@ -187,12 +191,12 @@ async function describeHost(input: DiagnosticInput, log: Bundle, task: Task) {
     const logText = log.files.map(({ text }) => text).join('');
     return location.problem ?? readHostFacts(location, connection.certificateFiles ?? [], logText);
   });
-  if (typeof facts === 'string') return { files: [], gaps: [{ part: 'host details', reason: facts }], results: [] };
+  if (isOmission(facts)) return { files: [], gaps: [toGap('host details', facts)], results: [] };
   const { lines, idleData } = facts;
   const found =
     idleData &&
     (await runBounded(task, async () => (await inspectPath(idleData.dataDir, idleData)) ?? 'it has no etcd files'));
-  const inspected = typeof found === 'object' ? [{ inspection: found, assessment: assessInspection(found) }] : [];
+  const inspected = found && !isOmission(found) ? [{ inspection: found, assessment: assessInspection(found) }] : [];
   const text = cleanLines(
     [...lines, '', ...inspected.map((file) => formatInspectReport(file, { verbose: false }))].join('\n'),
   );
@@ -205,7 +209,7 @@ async function describeHost(input: DiagnosticInput, log: Bundle, task: Task) {
       data: { details: bundleFiles.host },
     }),
   );
-  const gaps = typeof found === 'string' ? [{ part: 'data directory', reason: found }] : [];
+  const gaps = isOmission(found) ? [toGap('data directory', found)] : [];
   return { files: [{ name: bundleFiles.host, text, about }], gaps, results };
 }
 
@@ -218,11 +222,11 @@ const runDiagnostic = <Data>(diagnostic: Diagnostic<Data>, input: DiagnosticInpu
     return runForResult(diagnostic, run, deadline, task.show);
   });
 
-/** Returns the result, or the reason why there is none. */
+/** Returns the result, or the error that prevented it. */
 async function runBounded<Result>(
   { cancelled }: Task,
   work: (deadline: AbortSignal) => Promise<Result>,
-): Promise<Result | string> {
+): Promise<Result | Error> {
   const { deadline, done } = startDeadline(timings.bundlePartSeconds * 1000, cancelled, {
     timedOut: () => new Error(`not finished within ${timings.bundlePartSeconds} s`),
     stopped: () => new Error('cancelled'),
@@ -231,10 +235,21 @@ async function runBounded<Result>(
     return await raceAbort(deadline, work(deadline));
   } catch (error) {
     cancelled.throwIfAborted();
-    return describeFailure(error);
+    return toError(error);
   } finally {
     done();
   }
 }
 
-const describeFailure = (error: unknown): string => redactSecrets(errorMessage(error));
+const toError = (error: unknown): Error => new Error(redactSecrets(errorMessage(error)));
+
+/** The reason for skipping a part, or the error of a part that failed. */
+type Omission = string | Error;
+
+const isOmission = (outcome: unknown): outcome is Omission => typeof outcome === 'string' || outcome instanceof Error;
+
+function toGap(part: string, outcome: Omission | DiagnosticResult): BundleGap {
+  if (typeof outcome === 'string') return { part, reason: outcome };
+  if (outcome instanceof Error) return { part, reason: outcome.message, isFailure: true };
+  return { part, reason: outcome.summary, isFailure: outcome.isIncomplete };
+}
