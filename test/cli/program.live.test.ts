@@ -288,9 +288,9 @@ describe('env', () => {
 });
 
 describe('output that is closed early', () => {
-  test('exits silently', async () => {
+  test('exits silently with the verdict', async () => {
     const result = await runProgram(['top', '-b', '-d', '0.5', ...unreachableFlags], { closeAfter: 1 });
-    expect({ code: result.code, stderr: result.stderr }).toEqual({ code: 0, stderr: '' });
+    expect({ code: result.code, stderr: result.stderr }).toEqual({ code: 3, stderr: '' });
   });
 });
 

@@ -21,7 +21,7 @@ export function createDiscoverCommand(): Command {
       ['0', 'etcd was found; other commands use it when no endpoint is given'],
       ['1', 'no etcd was found'],
       ['2', 'invalid usage'],
-      ['3', 'an unreadable or unusable location can hide an etcd, or the result could not be written'],
+      ['3', 'a location that can hold the etcd was not read, or the result could not be written'],
     ],
   });
   return setRunner(command, async () => (await import('../run/setup/discover.ts')).runDiscoverCommand);

@@ -64,6 +64,7 @@ test('a learner and a member that hangs are left out', async () => {
     resume(hung);
   }
   const alone = await run('sh', `etcdoc env ${flags.replace(/--endpoints \S+/, `--endpoints ${learner.clientUrl}`)}`);
+  expect(alone.code).toBe(3);
   expect(alone.stderr).toMatch(
     /^etcdoc: all voters are unreachable, .*: a learner does not list the members: pass a voter\n$/,
   );

@@ -107,7 +107,8 @@ describe('beside an idle Debian package', () => {
       expect(await run(...args)).toMatchObject({ code: 2, stderr: `etcdoc: ${problem}\n` });
     expect(server.calls).toEqual([]);
     const warning = `${problem}; using running process (/proc/71/cmdline), which could be another etcd`;
-    expect(JSON.parse((await run('discover', '-o', 'json')).stdout)).toMatchObject({ warning });
+    const { code, stdout } = await run('discover', '-o', 'json');
+    expect([code, JSON.parse(stdout).warning]).toEqual([3, warning]);
     expect((await run('env', '--no-expand')).stderr).toBe(`etcdoc: ${warning}\n`);
   });
 });

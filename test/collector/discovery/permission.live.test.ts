@@ -52,7 +52,7 @@ test.each([
   if (process.getuid?.() === 0) mkdirSync(join(root, 'proc'), { recursive: true });
   const { status, stdout, stderr } = runAsNobody(['discover', '--host-root', root]);
   chmodSync(join(root, closed), 0o700);
-  expect({ status, stderr }).toEqual({ status: 1, stderr: '' });
+  expect({ status, stderr }).toEqual({ status: 3, stderr: '' });
   expect(stdout).toMatch(new RegExp(`^  denied    ${name.replace(/[()]/g, '\\$&')}`, 'm'));
   expect(stdout.replace(/\s+/g, ' ')).toContain(
     `no etcd found: ${name} is possibly installed: permission denied: ${path}: run as root`,
@@ -123,6 +123,6 @@ test("does not replace a running etcd whose config file is denied with Debian's"
   const root = await writeHostTree('debian', [{ pid: 70, words: ['etcd', '--config-file=/etcd.yml'] }]);
   writeFileSync(join(root, 'etcd.yml'), '', { mode: 0 });
   const { status, stdout } = runAsNobody(['discover', '-o', 'json', '--host-root', root]);
-  expect(status).toBe(1);
+  expect(status).toBe(3);
   expect(JSON.parse(stdout).advice).toContain('a running etcd: permission denied: /etcd.yml: run as root');
 });

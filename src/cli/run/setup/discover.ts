@@ -47,9 +47,8 @@ export async function runDiscoverCommand({ output, hostRoot }: DiscoverFlags): P
 
 /** A location that could not be read can hide an etcd, or the one that should have been chosen. */
 function getDiscoveryExitCode({ chosen, skipped, candidates, isInvisible }: DiscoveryReport): ExitCode {
-  if (skipped !== undefined) return 3;
-  if (chosen !== undefined) return 0;
-  return candidates.some(isInvisible) ? 3 : 1;
+  if (chosen !== undefined) return skipped === undefined ? 0 : 3;
+  return candidates.some((candidate) => candidate.outcome.state === 'denied' || isInvisible(candidate)) ? 3 : 1;
 }
 
 type DiscoveryReport = Discovery & {
