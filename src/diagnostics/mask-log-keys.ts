@@ -21,7 +21,7 @@ function maskLine(line: LogLine): LogLine {
 }
 
 const raw = String.raw;
-const keyField = /^(?:key|range[-_](?:begin|end))$/;
+const keyField = /^(?:(?:request )?key|range[-_](?:begin|end))$/;
 
 /** A key of a request, at any depth of escaping. In a truncated line, it lacks the closing quote. */
 const quotedKey =
