@@ -163,11 +163,13 @@ export function concludeLogs(evidence: LogEvidence, context: HostInput, recorded
   const rows = buildLogRows({ ...evidence, members }, findLogEnd(read, log, lastTimes), down, view ?? recorded);
   const assessment = assessLog(rows, evidence, down);
   const isSilentlyDown = members.some((member) => !down.includes(member) && isDown(member, view, context));
-  const isUnexplained = assessment.verdict === 'ok' && isSilentlyDown;
   const apiServerGap = summarizeApiServerGap(apiServer);
   const hasGap = read.lines === 0 || (summarizeLogGaps(read) ?? evidence.doubt ?? apiServerGap) !== undefined;
   const contradictions = findContradictions(listLogClaims(evidence));
-  const { verdict, summary } = withContradiction(isUnexplained ? unexplained : assessment, contradictions[0]);
+  const { verdict, summary } = withContradiction(
+    isSilentlyDown ? addUnexplainedExit(assessment) : assessment,
+    contradictions[0],
+  );
   const getMemberName = ({ label }: MemberEvidence) => (members.length > 1 ? label : null);
   const exits = members
     .flatMap((member) => member.exits.map((exit) => ({ ...exit, member: getMemberName(member) })))
@@ -252,6 +254,11 @@ const hasProblemSince = (rows: readonly LogSummaryRow[], at: number): boolean =>
   rows.some(({ severity, last }) => severity !== 'info' && isNearLogEnd(last, at));
 
 type Assessment = Pick<Conclusion<LogsData>, 'verdict' | 'summary'>;
+
+function addUnexplainedExit({ verdict, summary }: Assessment): Assessment {
+  if (verdict === 'ok') return unexplained;
+  return { verdict, summary: verdict === 'warning' ? `${summary}; ${unexplained.summary}` : summary };
+}
 
 /** A contradiction comes first, unless the log has a worse problem. */
 function withContradiction({ verdict, summary }: Assessment, contradiction: Contradiction | undefined): Assessment {

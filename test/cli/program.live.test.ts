@@ -245,7 +245,7 @@ describe('env', () => {
 
   test('keeps explicit endpoints when none responds, and explains why', async () => {
     const { stderr, ...result } = await runProgram(['env', ...unreachableFlags]);
-    expect(result).toEqual({ code: 0, stdout: exported });
+    expect(result).toEqual({ code: 3, stdout: exported });
     expect(stderr).toMatch(
       /^etcdoc: all voters are unreachable, so the given or discovered endpoints are exported: http:\/\/127\.0\.0\.1:1: .*refused.*\n$/,
     );

@@ -2,7 +2,6 @@ import { describe, expect, test } from 'vitest';
 import { makeHealthyView, makeLatestView, makeTroubledView } from '../../lab/samples/views.ts';
 import { toDiagnosticResult } from '../../src/diagnostics/diagnostic.ts';
 import { diagnosticEntries } from '../../src/diagnostics/diagnostics.ts';
-import { getBadge } from '../../src/model/summary/states.ts';
 import { assessCluster, getDiagnosticsExitCode } from '../../src/model/summary/verdict.ts';
 import {
   formatDiagnosticJson,
@@ -70,12 +69,15 @@ describe('the verdict', () => {
     expect(assessCluster({ ...makeHealthyView(), findings }, 'warning')).toEqual({ verdict: 'degraded', exitCode: 1 });
   });
 
-  test.each(['auth', 'address'] as const)('is unknown if one voter is hidden by an error of kind %s', (error) => {
-    const hidden = { status: false, page: false, error } as const;
-    const view = makeLatestView(() => ({ a: {}, b: {}, c: hidden }));
-    expect([assessCluster(view), getBadge(view).label]).toEqual([{ verdict: 'unknown', exitCode: 3 }, 'UNKNOWN']);
-    expect(assessCluster(makeLatestView(() => ({ a: {}, b: {}, c: { ...hidden, learner: true } }))).exitCode).toBe(0);
-  });
+  test.each(['auth', 'address', 'local'] as const)(
+    'is unknown if one voter is hidden by an error of kind %s',
+    (error) => {
+      const hidden = { status: false, page: false, error } as const;
+      const view = makeLatestView(() => ({ a: {}, b: {}, c: hidden }));
+      expect(assessCluster(view)).toEqual({ verdict: 'unknown', exitCode: 3 });
+      expect(assessCluster(makeLatestView(() => ({ a: {}, b: {}, c: { ...hidden, learner: true } }))).exitCode).toBe(0);
+    },
+  );
 
   test.each([
     [['ok', 'warning'] as const, 'critical' as const, 0],

@@ -1,4 +1,4 @@
-import { journalAccessHint } from '../../collector/host/read-journal.ts';
+import { hasJournal, journalAccessHint } from '../../collector/host/read-journal.ts';
 import { bundleFiles } from '../../inspect/model/bundle-layout.ts';
 import { getDistributionProfile } from '../../model/commands/distributions.ts';
 import { formatStep } from '../../model/core/step.ts';
@@ -95,7 +95,9 @@ async function* copyServerLog(context: HostContext, add: AddLine): AsyncGenerato
   });
   const gaps = [...failures.map(formatStep), ...(limitNote === undefined || hasOlder ? [] : [limitNote])];
   if (count > 0) for (const gap of gaps) add({ at: Date.now(), order: 0, text: formatGapRecord(gap, undefined) });
-  if (count > 0 || gaps.length > 0) return { gaps, isIncomplete: failures.length > 0 };
+  // The journal is also the default on a host that has none.
+  const exists = !isJournal || count > 0 || (await hasJournal(location.root, location.visibility));
+  if (count > 0 || gaps.length > 0) return { gaps, isIncomplete: exists && failures.length > 0 };
   const hint = isJournal && process.geteuid?.() !== 0 ? `; ${journalAccessHint}` : '';
   return { gaps: [`No line from the last day is in ${sources.map(({ name }) => name).join(', ')}${hint}.`] };
 }

@@ -119,7 +119,7 @@ test('queries the journal by unit and time', async () => {
     `echo "$@" > ${directory}/asked; date +"%s.000000 cp-1 etcd[1]: wal: sync duration of 2s, expected less than 1s"`,
   );
   const { stdout } = await runProgram(['diagnose', 'logs', ...unreachableFlags], { env });
-  expect(stdout).toMatch(/^WARN logs: slow fdatasync once, longest 2 s\n/);
+  expect(stdout).toMatch(/^WARN logs \(incomplete\): slow fdatasync once, longest 2 s; etcd is unreachable/);
   expect(readFileSync(join(directory, 'asked'), 'utf8')).toMatch(/^\/.* journalctl -u etcd --since @\d+ /);
 });
 

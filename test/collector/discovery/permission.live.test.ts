@@ -96,7 +96,7 @@ test("reads the flags of another user's process, but not its environment", async
   ]);
   for (const pid of ['70', '71']) chmodSync(join(root, 'proc', pid, 'environ'), 0);
   const { status, stdout } = runAsNobody(['discover', '--host-root', root]);
-  expect(status).toBe(0);
+  expect(status).toBe(3);
   expect(stdout).toContain('permission denied: /proc/70/environ');
   expect(stdout).toMatch(/^\* found +running process +\/proc\/71\/cmdline$/m);
 });

@@ -47,7 +47,8 @@ test('a bundle of each of five faults names the same cause as check, after the c
       const live = pickCause(await runJsonCheck(...reach));
       expect(live.cause).toBe(cause);
       const cwd = makeDirectory();
-      expect(await runProgram(['bundle', ...reach], { cwd })).toMatchObject({ code: 0 });
+      const { code, stdout } = await runProgram(['bundle', ...reach], { cwd });
+      expect(code, stdout).toBe(0);
       const path = join(cwd, readdirSync(cwd).join());
       expect(pickCause(JSON.parse(unpack(path, bundleFiles.checkJson)))).toEqual(live);
       bundles.set(path, live);
@@ -154,8 +155,16 @@ test('the bundle of a killed member has its snapshot and the verdict on its data
   await member.api.put('/sessions/zqsession/cart', 'value');
   await kill9(member);
   const path = join(root, 'b.tar.gz');
-  const { code } = await runProgram(['bundle', path, ...reach, '--data-dir', member.dataDir, '--host-root', root]);
-  expect(code).toBe(0);
+  const { code, stdout } = await runProgram([
+    'bundle',
+    path,
+    ...reach,
+    '--data-dir',
+    member.dataDir,
+    '--host-root',
+    root,
+  ]);
+  expect(code, stdout).toBe(0);
   expect(unpack(path, bundleFiles.host)).toContain('/sessions/');
   expect(unpack(path)).not.toContain('zqsession');
   expect(unpack(path, bundleFiles.host)).toMatch(/Free space: \d.*\nOK .*can start.*\nrevision /s);

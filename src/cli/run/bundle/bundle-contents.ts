@@ -36,7 +36,7 @@ export function formatBundleSummary(bundle: Bundle, path: string, bytes: number)
   const name = path === '-' ? 'the bundle to standard output' : clean(quoteShellArg(path));
   const failed = listFailedParts(bundle);
   const warning =
-    failed.length === 0 ? [] : [wrapParagraph(`The bundle is incomplete: it lacks ${listParts(failed)}.`)];
+    failed.length === 0 ? [] : [wrapParagraph(`The bundle is incomplete. Not read: ${listParts(failed)}.`)];
   return cleanLines([...formatSections(bundle), ...warning, `Wrote ${name} (${formatBytes(bytes)})\n`].join('\n'));
 }
 
