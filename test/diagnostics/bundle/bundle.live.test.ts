@@ -67,7 +67,7 @@ test('a bundle of each of five faults names the same cause as check, after the c
   await Promise.all([leader, follower].map((member) => restart(cluster, member)));
   await fillQuota(cluster);
   await collect('quota-exhausted');
-  expect(unpack([...bundles.keys()].at(-1) ?? '', bundleFiles.diagnosticsText)).toMatch(/keyspace: .*etcdoc-\*/s);
+  expect(unpack([...bundles.keys()].at(-1) ?? '', bundleFiles.diagnosticsText)).toMatch(/keyspace: .*etcdoc-#/s);
   await load.stop();
   await cluster.stop();
 
