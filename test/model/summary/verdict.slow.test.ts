@@ -53,6 +53,6 @@ test('members that etcdoc cannot query count as neither healthy nor lost', () =>
   expect(five.findings.find(({ check }) => check === 'quorum-margin')?.text).toBe(
     'one more failure stops all writes: 2 of 5 voters healthy, 1 unknown',
   );
-  expect(assessCluster(one)).toEqual({ verdict: 'degraded', exitCode: 0 });
+  expect(assessCluster(one)).toEqual({ verdict: 'unknown', exitCode: 3 });
   expect(assessCluster(two)).toEqual({ verdict: 'unknown', exitCode: 3 });
 });
