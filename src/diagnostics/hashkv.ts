@@ -2,7 +2,7 @@ import { isAlarmActive } from '../model/view/alarms.ts';
 import { isVoter } from '../model/view/quorum.ts';
 import type { MemberView } from '../model/view/view.ts';
 import { joinLabels, plural } from '../util/format.ts';
-import type { Conclusion, DiagnosticContext, MemberDiagnostic } from './diagnostic.ts';
+import type { Conclusion, DiagnosticContext, MemberDiagnostic, Progress } from './diagnostic.ts';
 import {
   addUncalledMembers,
   type CallResult,
@@ -56,10 +56,8 @@ export const hashKvDiagnostic: MemberDiagnostic<HashKvData> = {
     }, undefined);
     if (revision === undefined) return concludeUnreachable(revisions);
     const reached = revisions.filter(({ value }) => value.error === undefined).map(({ member }) => member);
-    const longContext = { ...context, deadlineMs: context.deadlineMs * hashDeadlineFactor };
-    const hashes = yield* callEachMember(reached, context, (member) =>
-      tryCall(longContext, () => context.client(member.id).hashKv(revision, longContext.deadlineMs, context.signal)),
-    );
+    const isIdle = revisions.every(({ value }) => (value.value ?? revision) === revision);
+    const hashes = yield* fetchHashes(reached, revision, isIdle, context);
     if (!hashes) return undefined;
     const failed = revisions.filter(({ value }) => value.error !== undefined);
     const unstarted = voterView.members
@@ -70,6 +68,30 @@ export const hashKvDiagnostic: MemberDiagnostic<HashKvData> = {
     return addUncalledMembers(isSuspect ? checkLostWrites(conclusion, revisions) : conclusion, voterView);
   },
 };
+
+/**
+ * At the revision of the last compaction, etcd 3.4 returns an error, and later releases return the hash from before
+ * that compaction unless they have restarted since. An idle cluster stays at that revision, so its latest state is
+ * hashed instead.
+ */
+async function* fetchHashes(
+  members: readonly MemberView[],
+  revision: bigint,
+  isIdle: boolean,
+  context: DiagnosticContext,
+): AsyncGenerator<Progress, readonly HashResult[] | undefined> {
+  const { client, signal } = context;
+  const deadlineMs = context.deadlineMs * hashDeadlineFactor;
+  const hashAt = (target: bigint) =>
+    callEachMember(members, context, ({ id }) =>
+      tryCall({ deadlineMs, signal }, () => client(id).hashKv(target, deadlineMs, signal)),
+    );
+  const hashes = yield* hashAt(revision);
+  if (hashes === undefined || !isIdle || compareHashes(hashes, revision).length === 1) return hashes;
+  return yield* hashAt(latestRevision);
+}
+
+const latestRevision = 0n;
 
 /** A member that lost its latest writes still has a matching hash. The gap shows only while writes are blocked. */
 function checkLostWrites(
@@ -127,7 +149,7 @@ function conclude(
       groups.length > 1 &&
         'A compaction ran meanwhile, and only hashes with the same compacted revision are comparable. Run this again.',
       mismatched.length > 0 &&
-        "Do not restart or compact members that differ. First find out which data is correct (usually the majority's). Take a snapshot of each differing member before you replace it (etcdoc rescue member NAME).",
+        "Do not restart or compact members that differ. First find out which data is correct (usually the majority's). Take a snapshot of each differing member (etcdoc snapshot FILE --no-expand, with its endpoint) before you replace it (etcdoc rescue member NAME).",
       ...view.members
         .filter(({ role }) => role === 'learner')
         .map(({ label }) => `${label} is a learner, which rejects this request, and is skipped.`),

@@ -17,7 +17,8 @@ export type SnapshotSource = {
 };
 
 type Candidates = readonly [NamedMember, ...NamedMember[]];
-type MemberHash = { readonly member: NamedMember; readonly hash: number; readonly compactRevision: string };
+/** Only hashes of the same `span` of revisions are comparable. */
+type MemberHash = { readonly member: NamedMember; readonly hash: number; readonly span: string };
 
 /** A compaction makes hashes incomparable until it has reached every member. */
 const maxAttempts = 3;
@@ -39,10 +40,10 @@ export async function* chooseSource(
     if (view.quorum.voters === 1) return { member: first };
 
     const hashes = yield* readHashes(current, context);
-    const groups = [...Map.groupBy(hashes, ({ hash, compactRevision }) => `${compactRevision}/${hash}`).values()];
+    const groups = [...Map.groupBy(hashes, ({ hash, span }) => `${span}/${hash}`).values()];
     const [chosen] = groups.find((group) => group.length >= needed) ?? [];
     if (chosen !== undefined) return { member: chosen.member, dissent: describeDissent(chosen, hashes) };
-    const areComparable = hashes.length === current.length && hashes.every(hasCompactRevisionOf(hashes[0]));
+    const areComparable = hashes.length === current.length && new Set(hashes.map(({ span }) => span)).size === 1;
     if (areComparable) return { member: first, doubt: 'no majority holds the same data (see etcdoc diagnose hashkv)' };
     if (attempt === maxAttempts)
       return { member: first, doubt: 'the hashes could not be compared (see etcdoc diagnose hashkv)' };
@@ -94,19 +95,15 @@ async function* readHashes(
     }
     return members.flatMap((member) => {
       const found = event.result.data?.members.find((entry) => entry.member === member.id);
-      return found !== undefined && 'hash' in found ? { ...found, member } : [];
+      if (found === undefined || !('hash' in found)) return [];
+      return { member, hash: found.hash, span: `${found.compactRevision}-${found.hashRevision}` };
     });
   }
   throw new Error(interrupted);
 }
 
-const hasCompactRevisionOf =
-  (reference: MemberHash | undefined) =>
-  ({ compactRevision }: MemberHash): boolean =>
-    compactRevision === reference?.compactRevision;
-
 function describeDissent(chosen: MemberHash, hashes: readonly MemberHash[]): string | undefined {
-  const others = hashes.filter(hasCompactRevisionOf(chosen)).filter(({ hash }) => hash !== chosen.hash);
+  const others = hashes.filter(({ span, hash }) => span === chosen.span && hash !== chosen.hash);
   if (others.length === 0) return undefined;
   const names = joinLabels(others.map(({ member }) => member));
   return `${names} ${plural(others, 'holds', 'hold')} different data than the majority (see etcdoc diagnose hashkv)`;

@@ -134,10 +134,12 @@ export function createEtcdClient(endpoint: string, context: MemberContext) {
       });
       await sendToMember(snapshot, idleTimeoutMs, signal);
     },
+    /** Revision 0 is the latest. */
     hashKv: async (revision: bigint, deadlineMs: number, signal?: AbortSignal) => {
       const { message } = await sendToMember(rpcs.hashKV({ revision }), deadlineMs, signal);
-      const { hash, compactRevision, hashRevision } = message;
-      return { hash, compactRevision, hashRevision };
+      const { hash, compactRevision, header } = message;
+      // Before 3.6, only the header shows which revision was the latest.
+      return { hash, compactRevision, hashRevision: message.hashRevision || revision || (header?.revision ?? 0n) };
     },
     /** In ms since epoch. Undefined before the first TLS connection. */
     servingCertNotAfter: () => describeCertificate(link.certificate()).notAfter,
