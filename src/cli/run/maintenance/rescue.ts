@@ -121,7 +121,7 @@ function pinLocalCluster(connection: LocalConnection, files: RescueFiles): Local
   const own = [files.local, files.work?.copy].flatMap((file) => findOwnRecord(file)?.clientUrls ?? []).slice(0, 1);
   const isDiscovered = !connection.hasExplicitEndpoints && connection.distribution !== undefined;
   const endpoints = isDiscovered || own.length === 0 ? connection.endpoints : own;
-  return { ...connection, peers: undefined, endpoints, trustedEndpoints: [...connection.endpoints, ...endpoints] };
+  return { ...connection, peers: undefined, endpoints, trustedEndpoints: connection.endpoints };
 }
 
 export const runRescueMember = (name: string, flags: GuideFlags): Promise<number> =>
