@@ -53,7 +53,7 @@ body:
         last day of the server log.
 
 
-        **A bundle has host names, addresses, file paths, user names and key names**, and Kubernetes keys contain the
+        **A bundle has host names, addresses, file paths, user names and Kubernetes keys**, which contain the
         names of namespaces and objects. No option masks them. It has no stored values, private keys, passwords or
         tokens, but etcdoc recognizes a secret in a log message only by its label or form.
 
