@@ -79,7 +79,11 @@ function planWayBack(evidence: UndoEvidence): RescueGuide {
 }
 
 /** Replaces the data of the new cluster on every member, and on this host last. */
-function planPutBack(evidence: UndoEvidence, host: RescueHost, self: RescueTarget) {
+function planPutBack(
+  evidence: UndoEvidence,
+  host: RescueHost,
+  self: RescueTarget,
+): Pick<RescueGuide, 'headline' | 'cautions'> & { readonly stages: readonly Stage[] } {
   const { files, probed } = evidence;
   const { work, local } = files;
   const rejoined = listNamedMembers(local)

@@ -135,15 +135,19 @@ export const toUnpolledSample = (member: Partial<MemberSample>): MemberSample =>
 
 /**
  * Saves a snapshot at `path`, a shell word. Without quorum, `snapshot` exits with 3 and replaces no file, so the
- * commands accept that code and rename the result. `only` pins the member whose data is wanted, whether or not others agree.
+ * commands accept that code and rename the result. `only` pins a member, whether or not the others agree with it.
  */
-export function buildSnapshotCommands(evidence: RescueEvidence, path: string, only: RescueTarget | undefined) {
+export function buildSnapshotCommands(
+  evidence: RescueEvidence,
+  path: string,
+  only: RescueTarget | undefined,
+): readonly string[] {
   const part = `${path}.part`;
   const save =
     only === undefined
       ? buildEtcdocCommand(evidence, `snapshot ${part}`)
       : buildEtcdocCommandVia(evidence, `snapshot ${part} --no-expand`, only);
-  return [`rm -f ${part}`, `{ ${save} || [ $? = 3 ]; }`, `mv -bT ${part} ${path}`] as const;
+  return [`rm -rf ${part}`, `{ ${save} || [ $? = 3 ]; }`, `mv -bT ${part} ${path}`];
 }
 
 /** The comparison counts only once the cluster has all of its members. */

@@ -14,7 +14,7 @@ const newClusterId = 'fedcba9876543210';
 /** Shell functions that replace the programs, so that the blocks touch only a temporary directory. */
 const stubs = `
   ip() { echo found; }
-  etcdoc() { echo "\\"next\\": \\"$NEXT\\""; }
+  etcdoc() { echo "\\"next\\": \\"$NEXT\\""; echo "\\"clusterState\\": \\"$STATE\\""; }
   systemctl() { echo "systemctl $*" >> calls; }
   reboot() { echo reboot >> calls; }
   k0s() { echo "k0s $*" >> calls; }
@@ -44,7 +44,11 @@ function openHost(distribution: DistributionId) {
   onTestFinished(() => rmSync(cwd, { recursive: true }));
   const guides = planEveryStage(distribution, cwd);
   const run = (command: string, next = '') =>
-    spawnSync('sh', { cwd, input: `NEXT=${next}\n${stubs}\n${command}`, encoding: 'utf8' }).stdout;
+    spawnSync('sh', {
+      cwd,
+      input: `NEXT=${next} STATE=${guides.undo?.clusterState}\n${stubs}\n${command}`,
+      encoding: 'utf8',
+    }).stdout;
   /** Runs a block of a stage. The etcdoc stub reports `next` as the next stage. */
   function paste(name: string, { index = 0, stage, next }: { index?: number; stage?: StageId; next?: string } = {}) {
     const guide = guides[name] ?? expect.fail(name);
@@ -76,6 +80,8 @@ test('K3s goes back to the newest data of the old cluster, with its name', () =>
   const { run, paste } = openHost('k3s');
   const data = 'var/lib/rancher/k3s/server/db/etcd';
   run(writeData(data, newClusterId));
+  expect(paste('undo')).toContain('Not run: the rebuild has ended');
+  run(`mkdir ${data}-rescue`);
   expect(paste('undo')).toContain('No old data');
   run(`${writeData(`${data}-old-1`, toMemberId('b'))}; ${writeData(`${data}/old-2`, toMemberId('a'))}`);
   run(writeData(`${data}/old-3`, newClusterId));
