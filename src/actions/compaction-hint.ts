@@ -2,7 +2,7 @@ import { unboundedKey } from '../collector/transport/grpc/key-ranges.ts';
 import type { MemberClients } from '../collector/transport/member-clients.ts';
 import type { FetchKeys } from '../diagnostics/keyspace/find-groups.ts';
 import { maxSampledKeys } from '../model/sample/auto-diagnostics.ts';
-import { describeLargeHistory } from '../model/view/quota.ts';
+import { type DatabaseContents, describeLargeHistory } from '../model/view/quota.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import type { ActionPlan } from './model/plan.ts';
 
@@ -32,7 +32,7 @@ export async function addCompactionHint(plan: ActionPlan, { client, view, signal
   return { ...plan, cautions: [...plan.cautions, hint] };
 }
 
-async function readContents(fetchKeys: FetchKeys, inUseBytes: number) {
+async function readContents(fetchKeys: FetchKeys, inUseBytes: number): Promise<DatabaseContents> {
   const { count: keys } = await fetchKeys({ key: unboundedKey, end: unboundedKey, limit: 1, want: 'keys' });
   const { sampleKeyspace } = await import('../diagnostics/auto/sample-keyspace.ts');
   return {

@@ -149,7 +149,7 @@ function conclude(
       groups.length > 1 &&
         'A compaction ran meanwhile, and only hashes with the same compacted revision are comparable. Run this again.',
       mismatched.length > 0 &&
-        "Do not restart or compact members that differ. First find out which data is correct (usually the majority's). Take a snapshot of each differing member (etcdoc snapshot FILE --no-expand, with its endpoint) before you replace it (etcdoc rescue member NAME).",
+        "Do not restart or compact members that differ. First find out which data is correct (usually the majority's). Take a snapshot of each differing member before you replace it (etcdoc rescue member NAME). To choose the member for etcdoc snapshot, pass its endpoint and --no-expand.",
       ...view.members
         .filter(({ role }) => role === 'learner')
         .map(({ label }) => `${label} is a learner, which rejects this request, and is skipped.`),

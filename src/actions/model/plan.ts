@@ -111,7 +111,7 @@ export type ReleaseStep = { readonly kind: 'release'; readonly member: NamedMemb
 
 export type SnapshotStep = {
   readonly kind: 'snapshot';
-  /** The preferred source. The run takes the first of `fallbacks` that it can confirm, if it cannot confirm this one. */
+  /** The preferred source. If the run cannot confirm it, the run takes the first confirmed one of `fallbacks`. */
   readonly member: NamedMember;
   readonly fallbacks: readonly NamedMember[];
   /** Undefined for standard output. */

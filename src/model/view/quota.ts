@@ -83,10 +83,17 @@ export function isFilledByKeys(member: MemberView, view: Revisions, keyspace: Ke
   return !isRuledOut && hasFailedRescue(view);
 }
 
-type Contents = { readonly inUseBytes: number; readonly keys: number; readonly keyspace: KeyspaceSample | undefined };
+export type DatabaseContents = {
+  readonly inUseBytes: number;
+  readonly keys: number;
+  readonly keyspace: KeyspaceSample | undefined;
+};
 
 /** Returns the evidence that old revisions take most of the bytes in use, or undefined if there is none. */
-export function describeLargeHistory(view: Revisions, { inUseBytes, keys, keyspace }: Contents): string | undefined {
+export function describeLargeHistory(
+  view: Revisions,
+  { inUseBytes, keys, keyspace }: DatabaseContents,
+): string | undefined {
   const limitBytes = mostlyOtherRatio * inUseBytes;
   const inUse = `the ${formatBytes(inUseBytes)} in use`;
   if (keyspace !== undefined) {

@@ -1,9 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { makeClusterView, makeDownMember, makeMemberView, makeReadings } from '../../../lab/samples/views.ts';
+import { screenActions } from '../../../src/actions/model/actions.ts';
 import { adviseDefragCleanup, type DefragRequest, planDefragmentation } from '../../../src/actions/model/defrag.ts';
 import { type DefragRule, parseDefragRule } from '../../../src/actions/model/defrag-rule.ts';
 import { planDisarm } from '../../../src/actions/model/disarm.ts';
 import { planDrainReady } from '../../../src/actions/model/drain-ready.ts';
+import { concludeAction } from '../../../src/actions/model/outcome.ts';
 import { isPlan } from '../../../src/actions/model/plan.ts';
 import { planRescue } from '../../../src/actions/model/rescue.ts';
 import { planCompaction, planMoveLeader } from '../../../src/actions/model/single-step.ts';
@@ -110,6 +112,23 @@ describe('a defragmentation', () => {
     ]);
     const patched = makeClusterView([leader, follower, other].map((member) => ({ ...member, version: '3.6.17' })));
     expect(buildDefragPlan(patched).cautions[0]).toMatch(/^m1, m2 and m3 need disk space /);
+  });
+
+  test('from the menu of the screen does not compact', () => {
+    const plan = screenActions.find(({ id }) => id === 'defrag')?.plan(healthy, undefined);
+    expect(listStepOrder(plan && isPlan(plan) ? plan.steps : [])).toEqual(['m2', 'm3', 'm1']);
+  });
+
+  test('ends as unknown only if it could not reach a voter that was asked for', () => {
+    const privatePort = {
+      witness: { reason: 'private-port', isRunning: true, traffic: 'heard' },
+      statusError: { kind: 'address', text: 'it serves clients only on its own host' },
+    } as const;
+    const view = makeClusterView([leader, follower, { ...other, sample: { ...other.sample, ...privatePort } }]);
+    const conclude = (members?: DefragRequest['members']) =>
+      concludeAction(buildDefragPlan(view, { members }), { outcomes: [], remaining: [], cancelled: false });
+    expect(conclude()).toMatchObject({ status: 'unknown', summary: expect.stringContaining('m3 cannot be') });
+    expect(conclude({ ids: [follower.id], problems: [] }).status).toBe('done');
   });
 
   test('the local disk stands for those of all members', () => {
