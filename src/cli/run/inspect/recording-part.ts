@@ -16,6 +16,7 @@ import { standardInput } from '../../../system/input/open-file.ts';
 import { errorMessage } from '../../../text/errors.ts';
 import { quoteShellArg } from '../../../util/strings.ts';
 import { formatDayTime } from '../../../util/time.ts';
+import { readIgnoredReasons } from '../../options/read-settings.ts';
 
 export { describeMissingParts, readFileSamples, readSamples } from '../../../collector/recording/read-samples.ts';
 
@@ -30,7 +31,8 @@ export async function assessRecording(
   name: string,
   path: string,
 ): Promise<RecordingResult> {
-  const monitor = createMonitor(screenOptions);
+  // `inspect` reads no config file.
+  const monitor = createMonitor({ ...screenOptions, ignoredReasons: readIgnoredReasons({}, process.env, undefined) });
   const collectGarbage = createGarbageCollection();
   let lastCritical: Alert | undefined;
   let error: string | undefined;
