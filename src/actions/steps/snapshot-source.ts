@@ -1,6 +1,7 @@
 import { streamEvents } from '../../diagnostics/diagnostic.ts';
 import { hashKvDiagnostic } from '../../diagnostics/hashkv.ts';
 import { tryCall } from '../../diagnostics/member-calls.ts';
+import { areMembersKnown } from '../../model/sample/access.ts';
 import { explainOutOfReach, listOutOfReach } from '../../model/view/members/members.ts';
 import { isVoter } from '../../model/view/quorum.ts';
 import { joinLabels, plural } from '../../util/format.ts';
@@ -36,6 +37,7 @@ export async function* chooseSource(
     const current = await listCurrentMembers(candidates, context);
     const [first] = current;
     if (first === undefined) return { member: candidates[0], doubt: 'no member serves a linearizable read' };
+    if (!areMembersKnown(view)) return { member: first, doubt: 'the member list is unknown' };
     if (current.length < needed) return { member: first, doubt: explainMinority(current, context) };
     if (view.quorum.voters === 1) return { member: first };
 
