@@ -54,7 +54,7 @@ test('one command recovers a full database: the alarm clears and writes resume',
 
 test('etcd-defrag clears the alarm with --auto-disalarm, and leaves it active otherwise', async () => {
   await fillWithRevisions();
-  const alone = await program.run(['defrag', '--cluster']);
+  const alone = await program.run(['defrag', '--cluster', '--compaction']);
   expect(alone.code).toBe(0);
   expect(alone.stdout.replace(/\s+/g, ' ')).toMatch(/the NOSPACE alarm is still active.*etcdoc disarm/);
   expect(await listAlarms()).toContain('NOSPACE');
@@ -62,7 +62,7 @@ test('etcd-defrag clears the alarm with --auto-disalarm, and leaves it active ot
   expect(ended.stdout).toMatch(/\nOK disarm: the alarm NOSPACE is disarmed; writes work: /);
   expect(await listAlarms()).toBe('');
   await fillWithRevisions();
-  const { code, stdout } = await program.run(['defrag', '--cluster', '--auto-disalarm']);
+  const { code, stdout } = await program.run(['defrag', '--cluster', '--compaction', '--auto-disalarm']);
   expect(code, stdout).toBe(0);
   expect(stdout).not.toContain('still active');
   expect(await listAlarms()).toBe('');

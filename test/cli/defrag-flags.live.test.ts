@@ -31,7 +31,7 @@ test('flags override etcd-defrag variables, which override defaults', () => {
     moveLeader: true,
     waitBetweenDefrags: 60_000,
     cluster: false,
-    compaction: true,
+    compaction: false,
   });
   expect(readDefragSettings({ moveLeader: 'false', waitBetweenDefrags: '0s' }, env)).toMatchObject({
     moveLeader: false,

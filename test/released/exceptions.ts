@@ -13,6 +13,12 @@ export type Exception = {
 /** Each entry breaks something that users rely on. Before adding one, try to support both behaviors. */
 export const exceptions: readonly Exception[] = [
   {
+    releases: ['0.19.0', '0.18.0', '0.17.0', '0.16.0'],
+    part: 'command line',
+    removed: /^commands \/ defrag \/ flags \/ --compaction: true unless given$/,
+    reason: 'defrag deleted all history without being asked to. --compaction still does that.',
+  },
+  {
     releases: ['0.16.0', '0.15.4', '0.8.0', '0.1.0+0e779bd', '0.1.0+bc3dece'],
     part: 'thresholds',
     removed: /^levels \/ cp-[13] (?:walFsyncP99|backendCommitP99): unknown$/,

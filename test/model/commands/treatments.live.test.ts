@@ -190,7 +190,7 @@ test('the short commands do the same in a shell that has one endpoint', async ()
   });
 });
 
-/** Runs the manual steps printed with `etcdoc defrag`: compacts, then defragments all members, the leader last. */
+/** Runs the manual steps printed with `etcdoc compact` and `etcdoc defrag`, which takes all members, the leader last. */
 async function runManualDefrag(id: DistributionId | undefined, more: Readonly<Record<string, string>> = {}) {
   await writeRevision();
   const leader = await waitForLeader(cluster);
@@ -198,10 +198,11 @@ async function runManualDefrag(id: DistributionId | undefined, more: Readonly<Re
   const members = cluster.members.map(
     (one) => ({ ...toMemberView(one), role: one === leader ? 'leader' : 'follower' }) as MemberView,
   );
-  const { byHand = [] } = createCommands(id, id === undefined ? getTlsFiles(cluster) : {}, {
+  const commands = createCommands(id, id === undefined ? getTlsFiles(cluster) : {}, {
     members,
     revision,
-  }).defrag('');
+  });
+  const byHand = [commands.compact(''), commands.defrag('')].flatMap((step) => step.byHand ?? []);
   const ended = [];
   for (const { command } of byHand) ended.push(await paste(command, more));
   expect(ended[0]?.stdout).toBe(`compacted revision ${revision}\n`);
