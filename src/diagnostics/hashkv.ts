@@ -87,7 +87,7 @@ async function* fetchHashes(
       tryCall({ deadlineMs, signal }, () => client(id).hashKv(target, deadlineMs, signal)),
     );
   const hashes = yield* hashAt(revision);
-  if (hashes === undefined || !isIdle || compareHashes(hashes, revision).length === 1) return hashes;
+  if (hashes === undefined || !isIdle || compareHashes(hashes).length === 1) return hashes;
   return yield* hashAt(latestRevision);
 }
 
@@ -133,7 +133,7 @@ function conclude(
   results: readonly HashResult[],
   { view }: DiagnosticContext,
 ): Conclusion<HashKvData> {
-  const groups = compareHashes(results, revision);
+  const groups = compareHashes(results);
   const failed = results.filter(({ value }) => value.error !== undefined);
   const mismatched = groups.filter((group) => group.length > 1);
   return {
@@ -142,7 +142,7 @@ function conclude(
     summary: summarize(revision, mismatched, groups, failed),
     table: {
       columns: ['MEMBER', 'HASH', 'REVISION', 'COMPACTED'],
-      rows: results.map((result) => toRow(result, revision)),
+      rows: results.map(toRow),
     },
     notes: [
       ...failed.map(({ member, value }) => `${member.label}: ${value.error ?? ''}`),
@@ -182,17 +182,17 @@ function toMemberData({ member, value }: HashResult): MemberHashData {
   return { ...identity, hash, hashRevision: String(hashRevision), compactRevision: String(compactRevision) };
 }
 
-function toRow({ member, value }: HashResult, revision: bigint): string[] {
+function toRow({ member, value }: HashResult): string[] {
   if (value.error !== undefined) return [member.label, 'failed', '-', '-'];
   const { hash, hashRevision, compactRevision } = value.value;
   const compacted = compactRevision > 0n ? String(compactRevision) : 'never';
-  return [member.label, hash.toString(16).padStart(8, '0'), String(hashRevision || revision), compacted];
+  return [member.label, hash.toString(16).padStart(8, '0'), String(hashRevision), compacted];
 }
 
-/** Hashes are comparable only at equal hash and compacted revisions. The former defaults to the requested one. */
-function compareHashes(results: readonly HashResult[], requested: bigint): HashGroup[] {
+/** Hashes are comparable only at equal hash and compacted revisions. */
+function compareHashes(results: readonly HashResult[]): HashGroup[] {
   const hashes = results.flatMap(({ member, value }) => (value.value ? { label: member.label, ...value.value } : []));
-  const groups = Map.groupBy(hashes, (result) => `${result.hashRevision || requested}/${result.compactRevision}`);
+  const groups = Map.groupBy(hashes, (result) => `${result.hashRevision}/${result.compactRevision}`);
   return [...groups.values()].map((group) =>
     [...Map.groupBy(group, ({ hash }) => hash).values()].map((matching) => matching.map(({ label }) => label)),
   );
