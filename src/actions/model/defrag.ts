@@ -74,7 +74,7 @@ export function planDefragmentation(
   const isSingle = others.length === 0;
   const defragSteps = targets.map((member) => toDefragStep(member, view, request));
   const isAnyDue = defragSteps.some(({ condition }) => condition?.isMet ?? true);
-  // A compaction can make the copy small enough, so then only the run decides.
+  // A compaction can make the copy small enough, so in that case the run checks after it.
   const shortage = isAnyDue && !request.compaction ? findDiskShortage(view, disk) : undefined;
   if (shortage !== undefined) return refuseAction(shortage);
   const unreached = listOutOfReach(chosen.filter(isVoter));
@@ -92,7 +92,7 @@ export function planDefragmentation(
     title: isSingle ? `defragment ${first.label}` : `defragment ${targets.length} members, one at a time`,
     steps: orderLeaderLast(steps, view),
     skipped,
-    gap: unreached.length === 0 ? undefined : `${joinLabels(unreached)} cannot be defragmented from here`,
+    incompleteReason: unreached.length === 0 ? undefined : `${joinLabels(unreached)} cannot be defragmented from here`,
     cautions: listDefragCautions(view, targets, request, disk),
     confirm: isSingle ? confirmMember(first) : confirmCluster(view),
     reorder: adaptToLeader,

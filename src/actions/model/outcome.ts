@@ -112,7 +112,8 @@ export function concludeAction(plan: ActionPlan, run: FinishedRun): ActionResult
 /** A run without a failure is done only if its whole result was established. */
 function concludeSuccess(result: Omit<ActionResult, 'status'>): ActionResult {
   const { plan, summary, outcomes } = result;
-  if (plan.gap !== undefined) return { ...result, status: 'unknown', summary: `${summary}; ${plan.gap}` };
+  if (plan.incompleteReason !== undefined)
+    return { ...result, status: 'unknown', summary: `${summary}; ${plan.incompleteReason}` };
   return { ...result, status: outcomes.some(({ isUnconfirmed }) => isUnconfirmed) ? 'unknown' : 'done' };
 }
 

@@ -130,8 +130,8 @@ export type ActionPlan = {
   readonly steps: readonly PlanStep[];
   /** One reason for each skipped member. */
   readonly skipped?: readonly string[] | undefined;
-  /** What was asked for, but is out of reach. The run then ends as `unknown` at best. */
-  readonly gap?: string | undefined;
+  /** Why a part of the request cannot be done from this host. A successful run then ends as `unknown`. */
+  readonly incompleteReason?: string | undefined;
   /** Risks for clients and the cluster during the run. */
   readonly cautions: readonly string[];
   /** Undefined if the plan does not change the cluster. */

@@ -66,8 +66,8 @@ export function planRescue(
     ...plan,
     action: 'rescue',
     title: 'free space in a full database',
-    // The result of a rescue is that writes work, which the run verifies from any host.
-    gap: undefined,
+    // A rescue succeeds once writes work, and the run can verify that from any host.
+    incompleteReason: undefined,
     steps: [...plan.steps, { kind: 'growth', seconds: timings.growthWatchSeconds }],
     skipped: [
       ...excluded.flatMap((member) => `${explainIneligibility(member)} and is skipped`),

@@ -12,9 +12,9 @@ import type { NamedMember } from '../model/plan.ts';
 export type SnapshotSource = {
   readonly member: NamedMember;
   /** Why the member's data is not confirmed. Undefined if it is. */
-  readonly doubt?: string | undefined;
+  readonly unconfirmedReason?: string | undefined;
   /** Names the members whose data differs from that of the majority. */
-  readonly dissent?: string | undefined;
+  readonly mismatch?: string | undefined;
 };
 
 type Candidates = readonly [NamedMember, ...NamedMember[]];
@@ -36,19 +36,21 @@ export async function* chooseSource(
     yield toProgress('comparing the members');
     const current = await listCurrentMembers(candidates, context);
     const [first] = current;
-    if (first === undefined) return { member: candidates[0], doubt: 'no member serves a linearizable read' };
-    if (!areMembersKnown(view)) return { member: first, doubt: 'the member list is unknown' };
-    if (current.length < needed) return { member: first, doubt: explainMinority(current, context) };
+    if (first === undefined)
+      return { member: candidates[0], unconfirmedReason: 'no member serves a linearizable read' };
+    if (!areMembersKnown(view)) return { member: first, unconfirmedReason: 'the member list is unknown' };
+    if (current.length < needed) return { member: first, unconfirmedReason: explainTooFewVoters(current, context) };
     if (view.quorum.voters === 1) return { member: first };
 
     const hashes = yield* readHashes(current, context);
     const groups = [...Map.groupBy(hashes, ({ hash, span }) => `${span}/${hash}`).values()];
     const [chosen] = groups.find((group) => group.length >= needed) ?? [];
-    if (chosen !== undefined) return { member: chosen.member, dissent: describeDissent(chosen, hashes) };
+    if (chosen !== undefined) return { member: chosen.member, mismatch: describeMismatch(chosen, hashes) };
     const areComparable = hashes.length === current.length && new Set(hashes.map(({ span }) => span)).size === 1;
-    if (areComparable) return { member: first, doubt: 'no majority holds the same data (see etcdoc diagnose hashkv)' };
+    if (areComparable)
+      return { member: first, unconfirmedReason: 'no majority holds the same data (see etcdoc diagnose hashkv)' };
     if (attempt === maxAttempts)
-      return { member: first, doubt: 'the hashes could not be compared (see etcdoc diagnose hashkv)' };
+      return { member: first, unconfirmedReason: 'the hashes could not be compared (see etcdoc diagnose hashkv)' };
     await refresh(1000);
   }
 }
@@ -75,7 +77,7 @@ async function listCurrentMembers(candidates: Candidates, context: StepContext):
   return later.filter(({ revision }) => revision >= reached).map(({ member }) => member);
 }
 
-function explainMinority(current: readonly NamedMember[], { view }: StepContext): string {
+function explainTooFewVoters(current: readonly NamedMember[], { view }: StepContext): string {
   const count = `only ${current.length} of ${view.quorum.voters} voters could be compared`;
   if (view.unpolled !== undefined) return `${count} with --no-expand`;
   const hidden = listOutOfReach(view.members.filter(isVoter));
@@ -104,7 +106,7 @@ async function* readHashes(
   throw new Error(interrupted);
 }
 
-function describeDissent(chosen: MemberHash, hashes: readonly MemberHash[]): string | undefined {
+function describeMismatch(chosen: MemberHash, hashes: readonly MemberHash[]): string | undefined {
   const others = hashes.filter(({ span, hash }) => span === chosen.span && hash !== chosen.hash);
   if (others.length === 0) return undefined;
   const names = joinLabels(others.map(({ member }) => member));

@@ -10,8 +10,8 @@ import { type SavedSnapshot, type SaveOptions, saveSnapshot, sendSnapshot } from
 import { chooseSource } from './snapshot-source.ts';
 
 export const runSnapshotStep: RunStep<SnapshotStep> = async function* (planned, context) {
-  const { member, doubt, dissent } = yield* chooseSource([planned.member, ...planned.fallbacks], context);
-  const step = { ...planned, member, ...(doubt !== undefined && (await avoidReplacing(planned))) };
+  const { member, unconfirmedReason, mismatch } = yield* chooseSource([planned.member, ...planned.fallbacks], context);
+  const step = { ...planned, member, ...(unconfirmedReason !== undefined && (await avoidReplacing(planned))) };
   const destination = step.file ?? 'standard output';
   let progress = `requesting it from ${member.label}`;
   const warnings: string[] = [];
@@ -28,11 +28,16 @@ export const runSnapshotStep: RunStep<SnapshotStep> = async function* (planned, 
   const subject = step.file === undefined ? 'standard output received' : `${step.file} is`;
   const saved = `${subject} a snapshot of ${member.label}: ${formatBytes(bytes)}${upTo}, in ${formatSeconds(seconds)}; sha256 ${sha256}`;
   const remarks = [
-    doubt && `it could not be confirmed, because ${doubt}`,
+    unconfirmedReason && `it could not be confirmed, because ${unconfirmedReason}`,
     step.file !== planned.file && `${planned.file} was not replaced`,
-    dissent,
+    mismatch,
   ].filter(isPresent);
-  return { step, text: [saved, ...remarks, ...warnings].join('; '), seconds, isUnconfirmed: doubt !== undefined };
+  return {
+    step,
+    text: [saved, ...remarks, ...warnings].join('; '),
+    seconds,
+    isUnconfirmed: unconfirmedReason !== undefined,
+  };
 };
 
 /** The existing file can be newer or more correct than an unconfirmed copy, so that copy gets a name of its own. */

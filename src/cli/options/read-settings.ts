@@ -78,7 +78,7 @@ export function parseSetting<Key extends SettingKey>(
   return (text === undefined || parse === undefined ? text : parse(text)) as SettingValue<(typeof allSettings)[Key]>;
 }
 
-/** The refusals of the drain gate that the user accepts. The flag adds to those that were accepted for good. */
+/** The refusals of the drain gate that the user accepts. The flag adds to the variable or the config key. */
 export function readIgnoredReasons(
   flags: FlagValues<'ignore'>,
   env: Environment,

@@ -73,7 +73,7 @@ function planWayBack(evidence: UndoEvidence): RescueGuide {
   }
 
   const { stages, ...loss } = planPutBack(evidence, host, self);
-  // Until the old data is back, the start would start the restored data.
+  // This step has no commands yet, because they would start etcd with the restored data.
   const laterStart = work.copy === undefined ? [] : start.map((stage) => ({ ...stage, steps: [] }));
   return { ...guide, ...loss, stages: [...stages, ...laterStart, archive] };
 }

@@ -64,7 +64,7 @@ function listRemovalStages(
     snapshot?.isRestorable === true &&
     snapshot.ageSeconds < maxSnapshotAgeSeconds &&
     snapshot.members.some(({ id }) => id === member.id);
-  // With two voters, no majority keeps `snapshot` from taking the member that is being replaced.
+  // Two voters that differ have no majority, so `snapshot` could pick the member that is being replaced.
   const pinned = member.sample.status !== undefined && evidence.view.quorum.voters < 3 ? via : undefined;
   const save = renderStep({
     commands: buildSnapshotCommands(evidence, sh`${snapshotPath}`, pinned),

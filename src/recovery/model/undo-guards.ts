@@ -6,7 +6,7 @@ import { type Precondition, requirePath, requireTimeBefore } from './steps/preco
 import { toShellPaths } from './steps/shell.ts';
 
 /** A block that cannot compare the revision runs only this long after it was printed. */
-const pasteMs = 10 * 60_000;
+const blockTtlMs = 10 * 60_000;
 
 /** Every member of a cluster derives the same text from its own data and its peers. */
 export function describeClusterState(evidence: UndoEvidence): string | undefined {
@@ -18,7 +18,7 @@ export const isTakingWrites = ({ view, files }: UndoEvidence): boolean =>
   view?.clusterId === files.local?.wal?.clusterId && (view?.revisionPerSecond ?? 0) > 0;
 
 export const requireFreshPaste = ({ at }: UndoEvidence): Precondition =>
-  requireTimeBefore(at + pasteMs, 'this step has expired');
+  requireTimeBefore(at + blockTtlMs, 'this step has expired');
 
 /**
  * Stops a step that puts old data back if the new cluster has changed since the step was printed. The host of the
@@ -35,7 +35,7 @@ export function listLatePasteGuards(
   const expected = place === 'other' && isTakingWrites(evidence) ? state.replace(/\d+$/, '') : `${state}"`;
   const test = `${buildEtcdocCommand(evidence, 'rescue -o json quorum --undo')} | grep -q '"clusterState": "${expected}'`;
   const failure = 'the cluster has changed';
-  // A host cannot run the etcdoc of a container.
+  // If etcdoc runs in a container, a block on the host cannot call it.
   const canRunEtcdoc = programs.addresses !== undefined;
   if (place === 'other')
     return [
