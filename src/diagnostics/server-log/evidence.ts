@@ -1,4 +1,5 @@
 import { uptime } from 'node:os';
+import { canSeeProcesses } from '../../collector/discovery/visibility.ts';
 import { openHostWithProc } from '../../collector/host/kernel-files.ts';
 import { readProcessStart } from '../../collector/host/process-stats.ts';
 import { getDistributionProfile } from '../../model/commands/distributions.ts';
@@ -181,9 +182,9 @@ function listWriters({ label, writers }: LogMember, tallies: ReadonlyMap<LogWrit
   });
 }
 
-/** A node in a container, as with kind, boots when its first process starts. */
-function findBootTime({ root }: EtcdLocation): number {
-  const initStartedAt = readProcessStart(openHostWithProc(root), 1);
+/** A node in a container, as with kind, boots when its first process starts. A pod's first process is its own. */
+function findBootTime({ root, visibility }: EtcdLocation): number {
+  const initStartedAt = canSeeProcesses(visibility) ? readProcessStart(openHostWithProc(root), 1) : Number.NaN;
   return Math.round(Number.isNaN(initStartedAt) ? Date.now() - uptime() * 1000 : initStartedAt);
 }
 
