@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { openHost } from '../../collector/discovery/host-files.ts';
+import { globHostFiles, openHost } from '../../collector/discovery/host-files.ts';
 import { readNextStart } from '../../collector/discovery/next-start.ts';
 import { findUnusualStart } from '../../collector/discovery/unusual-start.ts';
 import { listSegments, resolveWalDirectory } from '../../collector/wal/wal-files.ts';
@@ -23,6 +23,7 @@ import { matchLogPattern, pickAdvice } from '../server-log/patterns/match-patter
 import { startPattern } from '../server-log/patterns/server.ts';
 import { type LogReadResult, readServerLog, resolveLocalSince } from '../server-log/read.ts';
 import { parseSlowRequest } from '../server-log/slow-requests.ts';
+import { findNewestFile } from './follow-log.ts';
 import type { LocalServer } from './local-servers.ts';
 
 /** The exit reason can be followed by a dump of all goroutines. */
@@ -31,9 +32,10 @@ const bootstrapTail: LogTail = { bytes: 8 * 2 ** 20, lines: 20_000 };
 /** The files and log lines of one exit are written within this time. */
 const sameExitMs = 5000;
 
-/** The last exit in the log of a local etcd. Undefined if the log could be another server's. */
+/** The last exit in the log of a local etcd. Undefined if the log is outdated or could be another server's. */
 export async function readLastExit(server: LocalServer, signal: AbortSignal): Promise<LoggedExit | undefined> {
   const { location } = server;
+  if (await isPodReplaced(location)) return undefined;
   const readFrom = (since?: { readonly at: number }) =>
     runToEnd(readLogEvidence({ location, log: { since, tail: exitTail }, signal }));
   const unfiltered = await readFrom();
@@ -55,6 +57,23 @@ export async function readLastExit(server: LocalServer, signal: AbortSignal): Pr
       manifest: getDistributionProfile(location.distribution).manifest,
     }
   );
+}
+
+/**
+ * Whether a newer pod of the same name has no log yet, for example while its image is pulled. Each edit of a manifest
+ * creates a pod, so the last log is then about settings that no longer apply.
+ */
+async function isPodReplaced(location: EtcdLocation): Promise<boolean> {
+  const [first] = getLogLocations(location);
+  const path = first !== undefined && 'files' in first ? await findNewestFile(first.files, location.root) : undefined;
+  const [file, podPrefix] = /(\/var\/log\/pods\/[^/]+_)[^/]+\/[^/]+\/[^/]+$/.exec(path ?? '') ?? [];
+  if (file === undefined) return false;
+  const host = openHost(location.root);
+  return runDeferredReads(() => {
+    const loggedAt = host.stat(file)?.mtimeMs ?? Number.POSITIVE_INFINITY;
+    const others = globHostFiles(host, `${podPrefix}*`).filter((directory) => !file.startsWith(`${directory}/`));
+    return others.some((directory) => (host.stat(directory)?.mtimeMs ?? 0) > loggedAt);
+  });
 }
 
 async function readUnusualFlags({ root, dataDir }: EtcdLocation): Promise<readonly string[] | undefined> {
@@ -100,13 +119,13 @@ function withProbableReason(exit: ServerExit): ServerExit {
   return { ...exit, line, kind: pattern?.severity === 'critical' ? pattern : fatalPattern };
 }
 
-/** `files` changes with each new log file, and `content` whenever they grow. Undefined for a journal. */
+/** `files` changes with each new log file or pod, and `content` whenever they grow. Undefined for a journal. */
 export async function fingerprintLog({ location }: LocalServer): Promise<LogFingerprint | undefined> {
   const { sources } = await runDeferredReads(() =>
     findServerLog(getLogLocations(location), location, resolveLocalSince({}), { ...exitTail, bytes: Number.MAX_VALUE }),
   );
   if (sources.some(({ bytes }) => bytes === undefined)) return undefined;
-  const files = sources.map(({ name }) => name).join();
+  const files = [await isPodReplaced(location), ...sources.map(({ name }) => name)].join();
   return { files, content: [files, await readWalTime(location), ...sources.map(({ bytes }) => bytes)].join() };
 }
 
