@@ -75,7 +75,11 @@ export function watchExits(findServers: FindServers): Watcher {
 
   return {
     observe(sample) {
+      const localId = sample.localEtcd?.memberId ?? '';
+      const hadResponded = uptimes.has(localId);
       noteResponses(sample);
+      // An exit that was read before the member's first response would raise new alerts about a fault that is fixed.
+      if (!hadResponded && uptimes.has(localId)) exits = [];
       const before = down;
       down = listDown(sample);
       if (down.length === 0) unreadSinceMono = undefined;
