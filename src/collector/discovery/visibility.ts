@@ -29,7 +29,7 @@ type Target = {
 };
 
 /** The process itself. Tests replace it, so that they do not depend on where they run. */
-type OwnProcess = { readonly files: HostFiles; readonly env: Readonly<Record<string, string | undefined>> };
+export type OwnProcess = { readonly files: HostFiles; readonly env: Readonly<Record<string, string | undefined>> };
 
 /** `isElsewhere`: members respond, but none was found here. In a pod, that counts only if processes are visible. */
 export function detectVisibility(

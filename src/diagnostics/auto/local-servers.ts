@@ -1,12 +1,13 @@
 import type { LocalEtcdSearch } from '../../collector/discovery/local-etcd.ts';
-import { detectVisibility, type Visibility } from '../../collector/discovery/visibility.ts';
+import { locateStaticPodLog } from '../../collector/discovery/pod-log.ts';
+import { detectVisibility, type OwnProcess, type Visibility } from '../../collector/discovery/visibility.ts';
 import { type LocalConnection, toDataLocation } from '../../collector/wal/local-connection.ts';
 import { findWalOwner } from '../../collector/wal/wal-files.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
 import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import type { EtcdLocation } from '../diagnostic.ts';
 
-/** An etcd on this host. `memberId` comes from its WAL. */
+/** An etcd on this host. `memberId` comes from its WAL, or from the sample if a pod sees only its log. */
 export type LocalServer = {
   readonly location: EtcdLocation;
   readonly memberId: string | undefined;
@@ -20,8 +21,9 @@ export type FindServers = (sample: ClusterSample) => Promise<readonly LocalServe
 const cacheMs = 60_000;
 
 /** Finds the local members of the polled cluster. Searches through the returned `connection` fill the same cache. */
-export function createLocalServers(base: LocalConnection) {
+export function createLocalServers(base: LocalConnection, own?: OwnProcess) {
   const { searchLocal, hostRoot: root = '/', distribution } = base;
+  const nodeName = (own?.env ?? process.env).NODE_NAME;
   let latest: LocalEtcdSearch = { found: [] };
   let expiresMono = 0;
   let visibility: Visibility | undefined;
@@ -44,7 +46,7 @@ export function createLocalServers(base: LocalConnection) {
     return result;
   };
 
-  const findServers: FindServers = async ({ clusterId, members }) => {
+  const findDiscovered: FindServers = async ({ clusterId, members }) => {
     if (performance.now() >= expiresMono) await search();
     const { found, others = [], unaddressed = [] } = latest;
     // All single members with the default settings have the same IDs.
@@ -54,7 +56,7 @@ export function createLocalServers(base: LocalConnection) {
     );
     const servers = [...discovered, ...exited];
     const owners = await Promise.all(servers.map((server) => findWalOwner(toDataLocation(server))));
-    if (servers.length > 0) visibility ??= await runDeferredReads(() => detectVisibility(base));
+    if (servers.length > 0 || nodeName) visibility ??= await runDeferredReads(() => detectVisibility(base, false, own));
     const missing = members.find(({ status, peerUrls }) => !status && peerUrls.includes(base.member?.peerUrl ?? ''));
     return servers.flatMap((server, index): LocalServer | [] => {
       const owner = owners[index];
@@ -63,6 +65,18 @@ export function createLocalServers(base: LocalConnection) {
       const listedId = !isPolled && found.includes(server) ? missing?.id : undefined;
       return isPolled || listedId ? { location, memberId: owner?.memberId, listedId } : [];
     });
+  };
+
+  const findServers: FindServers = async (sample) => {
+    const servers = await findDiscovered(sample);
+    const log = nodeName ? locateStaticPodLog(base, visibility, nodeName) : undefined;
+    const isDescribed = latest.found.some((server) => server.distribution ?? server.logs);
+    if (log === undefined || isDescribed || servers.length > 1) return servers;
+    // With a mounted WAL, the server is known already, but its log is not.
+    const [server] = servers;
+    const location = { root, visibility, clientPorts: [], ...server?.location, logs: [log] };
+    const polledId = sample.clusterId === undefined ? undefined : sample.localEtcd?.memberId;
+    return [{ ...server, location, memberId: server?.memberId ?? polledId }];
   };
 
   return { connection: searchLocal === undefined ? base : { ...base, searchLocal: search }, findServers };

@@ -93,7 +93,8 @@ function summarize(logs: readonly FollowedLog[]): AutoDiagnostics | undefined {
 function describeRuns(sample: ClusterSample, servers: readonly LocalServer[]): string {
   const isLocal = (id: string) => servers.length === 0 || servers.some(({ memberId }) => memberId === id);
   const serving = sample.members.filter(({ id, status }) => status !== undefined && isLocal(id));
-  return serving.map(({ id }) => `${id} ${countRestarts(sample, id)}`).join();
+  // Without a WAL, a server has no member ID until the sample names the local member.
+  return [sample.localEtcd?.memberId, ...serving.map(({ id }) => `${id} ${countRestarts(sample, id)}`)].join();
 }
 
 /** Returns the number of new warnings. */
