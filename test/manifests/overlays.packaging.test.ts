@@ -45,6 +45,7 @@ test('with-certs defaults to RKE2', async () => {
 
 describe.each(Object.entries(distributions))('with-certs/%s', (distribution, [ca, cert, key]) => {
   const rendered = kustomize(`manifests/with-certs/${distribution}`).then(parseObjects);
+  const directories = ['kubeadm', 'rke2'].includes(distribution) ? [{ path: '/var/log/pods', type: 'Directory' }] : [];
 
   test("is accepted by Kubernetes' own types", async () => {
     expect(await findTypeErrors(await rendered)).toBe('');
@@ -53,7 +54,8 @@ describe.each(Object.entries(distributions))('with-certs/%s', (distribution, [ca
   test('mounts one certificate, its key and the CA certificate as separate read-only files', async () => {
     const { pod, container } = getDaemonSetPod(await rendered);
     const hostPaths = new Map(pod.volumes?.flatMap(({ name, hostPath }) => (hostPath ? [[name, hostPath]] : [])));
-    expect([...hostPaths.values()]).toEqual([ca, cert, key].map((path) => ({ path, type: 'File' })));
+    const files = [ca, cert, key].map((path) => ({ path, type: 'File' }));
+    expect([...hostPaths.values()]).toEqual([...files, ...directories]);
     const mounted = new Map(
       container.volumeMounts?.map(({ name, mountPath, readOnly }) => [
         mountPath,
@@ -64,7 +66,14 @@ describe.each(Object.entries(distributions))('with-certs/%s', (distribution, [ca
     expect(mounted.get(String(etcd?.ca_file))).toEqual({ path: ca, readOnly: true });
     expect(mounted.get(String(etcd?.cert_file))).toEqual({ path: cert, readOnly: true });
     expect(mounted.get(String(etcd?.key_file))).toEqual({ path: key, readOnly: true });
-    expect(mounted.size).toBe(4);
+    expect(mounted.size).toBe(4 + directories.length);
+  });
+
+  test('mounts the pod logs read-only if etcd runs in a pod', async () => {
+    const { container } = getDaemonSetPod(await rendered);
+    expect(container.volumeMounts?.filter(({ name }) => name === 'pod-logs')).toEqual(
+      directories.map(({ path }) => ({ name: 'pod-logs', mountPath: path, readOnly: true })),
+    );
   });
 
   test('selects the deprecated master label only where old releases need it', async () => {
@@ -78,9 +87,8 @@ describe.each(Object.entries(distributions))('with-certs/%s', (distribution, [ca
   test('references no CA key or directory that contains one', async () => {
     const text = JSON.stringify(await rendered);
     expect(text).not.toMatch(/ca\.key|ca-key/);
-    expect(
-      getDaemonSetPod(await rendered).pod.volumes?.filter(({ hostPath }) => hostPath && hostPath.type !== 'File'),
-    ).toEqual([]);
+    const hostPaths = getDaemonSetPod(await rendered).pod.volumes?.flatMap(({ hostPath }) => hostPath ?? []);
+    expect(hostPaths?.filter(({ type }) => type !== 'File')).toEqual(directories);
   });
 
   test('runs as root without capabilities, in a pod as restricted as the base', async () => {

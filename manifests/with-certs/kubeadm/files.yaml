@@ -6,6 +6,12 @@ metadata:
 spec:
   template:
     spec:
+      containers:
+        - name: etcdoc
+          volumeMounts:
+            - name: pod-logs
+              mountPath: /var/log/pods
+              readOnly: true
       volumes:
         - name: etcd-ca
           hostPath:
@@ -19,3 +25,9 @@ spec:
           hostPath:
             path: /etc/kubernetes/pki/etcd/healthcheck-client.key
             type: File
+        # etcd's log says why it exits. Its directory is named after the pod's UID, which changes with the manifest, so
+        # the logs of all pods are mounted. The kubelet creates this path. If you set its podLogsDir, use that instead.
+        - name: pod-logs
+          hostPath:
+            path: /var/log/pods
+            type: Directory

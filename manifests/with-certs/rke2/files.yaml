@@ -6,10 +6,16 @@ metadata:
 spec:
   template:
     spec:
-      # The SELinux type of RKE2's API server, which can read the certificates.
+      # The SELinux type of RKE2's API server, which can read the certificates and the pod logs.
       securityContext:
         seLinuxOptions:
           type: rke2_service_t
+      containers:
+        - name: etcdoc
+          volumeMounts:
+            - name: pod-logs
+              mountPath: /var/log/pods
+              readOnly: true
       volumes:
         - name: etcd-ca
           hostPath:
@@ -23,3 +29,9 @@ spec:
           hostPath:
             path: /var/lib/rancher/rke2/server/tls/etcd/client.key
             type: File
+        # etcd's log says why it exits. Its directory is named after the pod's UID, which changes with the manifest, so
+        # the logs of all pods are mounted. The kubelet creates this path. If you set its podLogsDir, use that instead.
+        - name: pod-logs
+          hostPath:
+            path: /var/log/pods
+            type: Directory
