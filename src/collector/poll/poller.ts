@@ -21,6 +21,7 @@ import type { LocalConnection } from '../wal/local-connection.ts';
 import { createRejectionExplainer } from './cert-rejections.ts';
 import { watchCertificates } from './certificate-expiry.ts';
 import { createClusterContent } from './cluster-content.ts';
+import { createHealthAlarms } from './health-alarms.ts';
 import { createIntervalTimer } from './interval-timer.ts';
 import { createKnownCluster } from './known-cluster.ts';
 import { findCluster, identifyEndpoints, refreshMemberList } from './member-list.ts';
@@ -237,7 +238,8 @@ async function sampleWithoutCluster(
 }
 
 async function addProbes(context: PollContext, polled: ClusterSample): Promise<ClusterSample> {
-  let sample = await context.explainRejections(polled, context.tls.current());
+  let sample = await context.healthAlarms.add(polled);
+  sample = await context.explainRejections(sample, context.tls.current());
   sample = context.witnesses.judge(await context.addPeerPorts(sample));
   sample = await context.addLocalHosts(sample);
   sample = await context.addRetransmissions(sample);
@@ -278,8 +280,9 @@ function appendOrigin({ endpoint, error }: EndpointSample, origin: string | unde
   return { endpoint, error: origin === undefined ? error : { ...error, text: `${error.text} (from ${origin})` } };
 }
 
-function dropConnections({ scraper, peerDaemons, polls }: PollContext): void {
+function dropConnections({ scraper, healthAlarms, peerDaemons, polls }: PollContext): void {
   scraper.drop();
+  healthAlarms.drop();
   peerDaemons?.pages.drop();
   polls.drop();
 }
@@ -356,6 +359,7 @@ function createContext(
     /** The endpoints at which a learner responded in the last sample. */
     learnerEndpoints: new Set<string>(),
     readMetricsOnly: createMetricsOnlyReader(scraper),
+    healthAlarms: createHealthAlarms({ tls, dialTimeoutMs, urls, signal }),
     certificates: watchCertificates(connection.certificateFiles ?? []),
     reads,
     content: createClusterContent(connection, !statusOnly, options.followsPods),

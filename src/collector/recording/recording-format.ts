@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { findLoggedAdvice } from '../../model/commands/log-advice.ts';
+import { knownAlarms } from '../../model/sample/alarms.ts';
 import type { AutoDiagnostics } from '../../model/sample/auto-diagnostics.ts';
 import type { LeaseClock, MaintenanceLock } from '../../model/sample/lock-sample.ts';
 import type { MetricSet } from '../../model/sample/metric-set.ts';
@@ -58,6 +59,7 @@ const relay = z.object({
   from: zText,
   everySeconds: zSeconds.positive(),
   pod: zText.optional(),
+  isUnverified: z.boolean().optional(),
 } satisfies FieldSchemas<samples.Relay>);
 
 /** A recording stores the values of the series, and the ID of the shape that has their keys. */
@@ -106,6 +108,10 @@ const member = z.object({
   statusError: recordedError.optional(),
   metrics: metrics.optional(),
   metricsError: recordedError.optional(),
+  healthAlarms: z
+    .array(z.enum([...knownAlarms, 'UNKNOWN']))
+    .max(3)
+    .optional(),
   tunnelError: recordedError.optional(),
   linearizable: linearizable.optional(),
   isReadOverdue: z.boolean().optional(),

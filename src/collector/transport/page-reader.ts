@@ -27,6 +27,8 @@ export type HttpPageOptions = {
   /** The page's name in errors, such as `metrics page`. */
   readonly label: string;
   readonly maxMiB: number;
+  /** The statuses besides 200 that are not errors. */
+  readonly okStatuses?: readonly number[] | undefined;
   /** Called for each request. If it throws, the read fails with that error. */
   readonly headers: () => PageRequest['headers'] | Promise<PageRequest['headers']>;
   readonly signal: AbortSignal;
@@ -40,7 +42,7 @@ const hedgePauseMs = 120_000;
 
 /** Follows no redirects, uses no proxy, and rejects pages that are compressed or larger than `maxMiB`. */
 export function createHttpPageReader({ tls, dialTimeoutMs, signal: stop, ...options }: HttpPageOptions) {
-  const { label, maxMiB, headers } = options;
+  const { label, maxMiB, okStatuses, headers } = options;
   const grpcOnlyHosts = new Set<string>();
   /** The time of each host's last slow response, unless a second connection was faster. */
   const slowAt = new Map<string, number>();
@@ -66,7 +68,7 @@ export function createHttpPageReader({ tls, dialTimeoutMs, signal: stop, ...opti
   const loadAgent = async () => (await import('./page-agent.ts')).openPageAgent(connect);
 
   const fetchPage = async (url: URL, signal: AbortSignal, pageAgent: Promise<PageAgent>, onHead: () => void) => {
-    const request = { label, maxMiB, headers: await headers(), signal, onHead };
+    const request = { label, maxMiB, okStatuses, headers: await headers(), signal, onHead };
     return requestPage(await pageAgent, url, request);
   };
 
@@ -132,14 +134,14 @@ export function createHttpPageReader({ tls, dialTimeoutMs, signal: stop, ...opti
   };
 }
 
-type PageOptions = Pick<HttpPageOptions, 'label' | 'maxMiB'> &
+type PageOptions = Pick<HttpPageOptions, 'label' | 'maxMiB' | 'okStatuses'> &
   Pick<PageRequest, 'headers' | 'signal'> & { readonly onHead?: () => void };
 
 /** Sends one request. Rejects with an EtcdError if the response is not an acceptable page. */
 export async function requestPage(
   agent: PageAgent,
   url: URL,
-  { label, maxMiB, headers, signal, onHead }: PageOptions,
+  { label, maxMiB, okStatuses = [], headers, signal, onHead }: PageOptions,
 ): Promise<Pick<FetchedPage, 'body' | 'clock'>> {
   const sentAt = Date.now();
   let receivedAt = sentAt;
@@ -147,7 +149,7 @@ export async function requestPage(
     if (bytes === 0) {
       onHead?.();
       receivedAt = Date.now();
-      validateHead(head, url);
+      validateHead(head, url, okStatuses);
     } else if (bytes > maxMiB * 1024 * 1024) {
       throw new EtcdError('too-large', `the ${label} of ${url.host} is larger than ${maxMiB} MiB`);
     }
@@ -156,8 +158,8 @@ export async function requestPage(
   return { body, clock: estimateClockOffset(head.headers.date, sentAt, receivedAt) };
 }
 
-function validateHead({ statusCode, headers }: ResponseHead, url: URL): void {
-  if (statusCode !== 200) {
+function validateHead({ statusCode, headers }: ResponseHead, url: URL, okStatuses: readonly number[]): void {
+  if (statusCode !== 200 && !okStatuses.includes(statusCode)) {
     const kind = statusCode === 401 || statusCode === 403 ? 'auth' : 'http';
     throw new EtcdError(kind, describeHttpStatus(url, statusCode, headers.location));
   }

@@ -1,6 +1,6 @@
 import { getOrCreate } from '../../util/collections.ts';
 import { listSeries } from './metric-set.ts';
-import type { ClusterSample, MemberSample } from './sample.ts';
+import type { AlarmType, ClusterSample, MemberSample } from './sample.ts';
 
 /** In the order of etcd's AlarmType enum, starting at 1. */
 export const knownAlarms = ['NOSPACE', 'CORRUPT'] as const;
@@ -10,7 +10,7 @@ export type KnownAlarm = (typeof knownAlarms)[number];
 export type RaisedAlarm = {
   /** `0` if the alarm has no member, which is how etcd raises CORRUPT since 3.4.23 and 3.5.7. */
   readonly memberId: string;
-  readonly type: KnownAlarm | 'UNKNOWN';
+  readonly type: AlarmType;
   /** etcd's name for a type that is UNKNOWN here. */
   readonly rawType?: string | undefined;
 };
@@ -19,11 +19,11 @@ export const noMemberId = '0';
 
 type WithMembers = Pick<ClusterSample, 'members'>;
 
-/** Any Status lists all alarms. Metrics are only a fallback, because they lack alarms from before the last start. */
+/** Any Status lists all alarms. */
 export const listActiveAlarms = ({ members }: WithMembers): readonly RaisedAlarm[] =>
   getOrCreate(cache, members, () => {
     const hasStatus = members.some(({ status }) => status !== undefined);
-    const alarms = members.flatMap((member) => (hasStatus ? readStatusAlarms(member) : readMetricAlarms(member)));
+    const alarms = members.flatMap((member) => (hasStatus ? readStatusAlarms(member) : readPageAlarms(member)));
     return [...new Map(alarms.map((alarm) => [`${alarm.memberId} ${getAlarmName(alarm)}`, alarm])).values()];
   });
 
@@ -37,6 +37,16 @@ export const hasAlarm = (sample: WithMembers): boolean => listActiveAlarms(sampl
 
 const readStatusAlarms = ({ status }: MemberSample): readonly RaisedAlarm[] =>
   status?.errors.flatMap(parseAlarms) ?? [];
+
+/** Only the metrics name the member that raised an alarm, but they lack alarms from before the last start. */
+function readPageAlarms(member: MemberSample): readonly RaisedAlarm[] {
+  const exposed = readMetricAlarms(member);
+  if (member.healthAlarms === undefined) return exposed;
+  return member.healthAlarms.flatMap((type) => {
+    const named = exposed.filter((alarm) => alarm.type === type);
+    return named.length > 0 ? named : { memberId: noMemberId, type };
+  });
+}
 
 /** Parses "memberID:<decimal> alarm:NOSPACE " in Status.errors. The member is optional; spacing varies by release. */
 export function parseAlarms(text: string): readonly RaisedAlarm[] {

@@ -78,6 +78,8 @@ export const errorCodes = [
   'user-required',
   'wrong-password',
   'permission-denied',
+  // The daemon on the member's host refused to serve its page.
+  'token-required',
   ...tlsErrorCodes,
 ] as const;
 
@@ -149,6 +151,8 @@ export type Relay = {
   readonly everySeconds: number;
   /** `NAMESPACE/NAME` of the pod for a port-forward. Undefined for a daemon. */
   readonly pod?: string | undefined;
+  /** The page came without TLS, so any program on that host can have written it. */
+  readonly isUnverified?: boolean | undefined;
 };
 
 /** The latency or error of a linearizable read. Samples repeat it until the next read ends, which has another `at`. */
@@ -180,6 +184,8 @@ export type Witness = {
   readonly isRunning?: boolean | undefined;
 };
 
+export type AlarmType = 'NOSPACE' | 'CORRUPT' | 'UNKNOWN';
+
 /** One poll of one member. A part that could not be read is undefined, and its error field is set. */
 export type MemberSample = {
   readonly id: string;
@@ -193,6 +199,8 @@ export type MemberSample = {
   readonly metrics?: MetricsSample | undefined;
   /** Why there are no metrics, with each URL that was tried. */
   readonly metricsError?: SampleError | undefined;
+  /** The active alarms according to etcd's /health. Read only if no member returns its Status. */
+  readonly healthAlarms?: readonly AlarmType[] | undefined;
   /** Why a Kubernetes port-forward did not provide the metrics. Undefined if none was tried. */
   readonly tunnelError?: SampleError | undefined;
   readonly linearizable?: LinearizableSample | undefined;
