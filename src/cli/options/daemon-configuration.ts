@@ -122,12 +122,8 @@ function dropAbsentNegations(flags: FlagValues<DaemonKey>): FlagValues<DaemonKey
   return Object.fromEntries(daemonKeys.filter((key) => !isAbsent(key)).map((key) => [key, flags[key]]));
 }
 
-/** Peer daemons are assumed to use the port and token with which this daemon started, unless configured otherwise. */
+/** Peer daemons are assumed to use the port with which this daemon started, unless configured otherwise. */
 function resolvePeerDaemons(plan: ConnectionPlan, settings: ServeSettings): ConnectionPlan['daemons'] {
   const { daemons, hasExplicitDaemonPort } = plan;
-  if (daemons === undefined) return undefined;
-  const port = hasExplicitDaemonPort ? daemons.port : settings.listen.port;
-  // A token that this daemon accepts only over TLS is not sent without TLS.
-  const needsTls = settings.tlsCertFile !== undefined && daemons.ca === undefined;
-  return { ...daemons, port, tokenFile: daemons.tokenFile ?? (needsTls ? undefined : settings.tokenFile) };
+  return daemons === undefined || hasExplicitDaemonPort ? daemons : { ...daemons, port: settings.listen.port };
 }

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import * as z from 'zod';
 import { isGapBetween } from '../../model/history/store/elapsed-time.ts';
+import { hostCounters, hostGauges } from '../../model/sample/host-sample.ts';
 import type { MetricSet, PageShape } from '../../model/sample/metric-set.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
 import { redactUrls } from '../../text/clean.ts';
@@ -84,6 +85,8 @@ export type ExpectedMember = {
   /** Host and port, for errors. */
   readonly host: string;
   readonly shape?: PageShape | undefined;
+  /** The daemon has a certificate of the CA in `--daemon-cacert`. Otherwise only its measurements count. */
+  readonly isVerified: boolean;
 };
 
 const schema = z.object({
@@ -99,13 +102,14 @@ const schema = z.object({
 
 /** Throws an EtcdError if the text is not a member page, or describes another member or cluster. */
 export function readMemberPage(text: string, expected: ExpectedMember): MemberPageContent {
-  const { host, memberId, clusterId } = expected;
+  const { host, memberId, clusterId, isVerified } = expected;
   const page = parsePage(text, host);
-  const shapes = page.shapes.map((keys) => internPageShape(keys, expected.shape));
+  const isAccepted = (key: string) => isVerified || !claimFamilies.some((family) => key.startsWith(family));
+  const shapes = page.shapes.map((keys) => internPageShape(keys.filter(isAccepted), expected.shape));
   const toMetricSet = (id: number, values: Float64Array): MetricSet => {
-    const shape = shapes[id];
-    if (shape?.keys.length !== values.length) throw createPageError(host, 'values without series');
-    return { shape, values };
+    const [keys, shape] = [page.shapes[id], shapes[id]];
+    if (shape === undefined || keys?.length !== values.length) throw createPageError(host, 'values without series');
+    return { shape, values: values.filter((_, index) => isAccepted(keys[index] ?? '')) };
   };
   const samples = page.samples.map((recorded) => fromRecordedSample(recorded, toMetricSet));
   const entries = samples.flatMap(({ mono, intervalSeconds, clusterId: cluster, members: [member] }) =>
@@ -123,7 +127,22 @@ export function readMemberPage(text: string, expected: ExpectedMember): MemberPa
   if (entries.some(({ mono, member }) => Math.max(mono, member.metrics?.mono ?? mono) > page.mono)) {
     throw createPageError(host, 'the sample is newer than the response');
   }
-  return { instance: page.instance, mono: page.mono, samples: entries };
+  const accepted = isVerified ? entries : entries.map((entry) => ({ ...entry, member: dropHostClaims(entry.member) }));
+  return { instance: page.instance, mono: page.mono, samples: accepted };
+}
+
+/** These series declare a state. An alarm asserts a fault, and a defragmentation excuses one. */
+const claimFamilies = ['etcd_debugging_server_alarms', 'etcd_disk_defrag_inflight'];
+
+/** Keeps the kernel's counters and gauges, and drops what the daemon says about files, settings and processes. */
+function dropHostClaims(member: MemberSample): MemberSample {
+  const { host } = member;
+  if (host === undefined) return member;
+  const stats = [...hostCounters, ...hostGauges].flatMap((name) => (name in host ? [[name, host[name]]] : []));
+  return {
+    ...member,
+    host: { ...Object.fromEntries(stats), upSeconds: host.upSeconds, etcdStartSeconds: host.etcdStartSeconds },
+  };
 }
 
 function parsePage(text: string, host: string): z.infer<typeof schema> {

@@ -36,10 +36,16 @@ export function createPeerMetrics(pages: HttpPageReader) {
 
   const fetchSample = async (url: string, { memberId, clusterId }: MemberIds, deadlineMs: number) => {
     const { host } = new URL(url);
-    const page = await pages.read(new URL(url), deadlineMs);
+    const page = await pages.read(new URL(url), deadlineMs).catch(addTokenHint);
     // Loaded lazily, because the validator is large and most runs query no daemon.
     const { readMemberPage } = await import('./member-page.ts');
-    const content = readMemberPage(page.body.toString(), { memberId, clusterId, host, shape });
+    const content = readMemberPage(page.body.toString(), {
+      memberId,
+      clusterId,
+      host,
+      shape,
+      isVerified: isVerified(url),
+    });
     const { newest, before } = extractSamples(content, host);
     const previous = last?.url === url && last.instance === content.instance ? last : undefined;
     const offset = estimateOffset(content, page, previous);
@@ -81,6 +87,15 @@ export function createPeerMetrics(pages: HttpPageReader) {
     getHost: (sample: MetricsSample): HostSample | undefined => hosts.get(sample),
   };
 }
+
+function addTokenHint(error: unknown): never {
+  if (!(error instanceof EtcdError && error.kind === 'auth')) throw error;
+  const text = `${error.message} (pass the daemon's token with --daemon-token-file)`;
+  throw new EtcdError('auth', text, { code: 'token-required', cause: error });
+}
+
+/** A daemon is read over TLS only with `--daemon-cacert`. */
+const isVerified = (url: string): boolean => url.startsWith('https:');
 
 /** A daemon has stopped sampling if it misses this many intervals, each capped at `maxIntervalSeconds`. */
 const maxMissedIntervals = 3;
@@ -129,6 +144,6 @@ function computeDueTime({ metrics, everySeconds }: DaemonSample, offset: number,
 /** Converts a sample as if it had been scraped at `url`. The daemon shares the member's host, and so its clock. */
 function toLocalTime(remote: DaemonSample, url: string, offset: number, { clock }: FetchedPage): MetricsSample {
   const { metrics, everySeconds } = remote;
-  const relay = { from: metrics.from, everySeconds };
+  const relay = { from: metrics.from, everySeconds, ...(!isVerified(url) && { isUnverified: true }) };
   return { ...metrics, from: url, mono: metrics.mono + offset, relay, clock };
 }

@@ -55,8 +55,10 @@ export function createMetricsSource(
     if (daemon === undefined || !request.daemonUrls().includes(url)) return scraper.scrape(url, timeoutMs, shape);
     const { id: memberId, clusterId, isUp } = request;
     const sample = await daemon.read(url, { memberId, clusterId }, timeoutMs);
-    // A sample from before the member became unreachable does not prove that it is running.
-    if (!(await isUp) && sample.mono <= (unreachableSince ?? Number.POSITIVE_INFINITY)) {
+    if (await isUp) return sample;
+    // The page must not hide a member that is down, unless it is authentic and newer than the member's last response.
+    if (sample.relay?.isUnverified) throw new EtcdError('other', 'a daemon without TLS cannot vouch for the member');
+    if (sample.mono <= (unreachableSince ?? Number.POSITIVE_INFINITY)) {
       throw new EtcdError('other', 'the daemon has not sampled since the member stopped responding');
     }
     return sample;

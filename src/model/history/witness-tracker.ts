@@ -18,7 +18,7 @@ export function createWitnessTracker() {
   const verdicts = new Map<string, { readonly verdict: SampleError | 'running'; readonly mono: number }>();
 
   function judgeMember(member: MemberSample, witness: Witness, { members, mono }: ClusterSample): MemberSample {
-    const observers = members.filter((other) => other !== member && other.metrics);
+    const observers = members.filter((other) => other !== member && dropUnverifiedPage(other).metrics);
     if (witness.reason === 'credentials') return judgeRejection(member, witness, members);
     const decided = decide(member, witness, observers);
     if (decided !== undefined) verdicts.set(member.id, { verdict: decided, mono });
@@ -42,7 +42,7 @@ export function createWitnessTracker() {
       });
       dropUnlistedIds(verdicts, members);
       if (!reasons.some(Boolean)) return members;
-      const getTraffic = measureTraffic(members);
+      const getTraffic = measureTraffic(members.map(dropUnverifiedPage));
       return members.map((member, index) => {
         const reason = reasons[index];
         return reason === undefined ? member : { ...member, witness: { reason, traffic: getTraffic(member.id) } };
@@ -55,6 +55,10 @@ export function createWitnessTracker() {
     },
   };
 }
+
+/** A page that anybody can have written is no witness for another member. */
+const dropUnverifiedPage = (member: MemberSample): MemberSample =>
+  member.metrics?.relay?.isUnverified ? { ...member, metrics: undefined } : member;
 
 const privatePort: SampleError = { kind: 'address', text: privatePortText };
 

@@ -7,6 +7,14 @@ import type { ClusterView, MemberView } from '../view/view.ts';
 
 /** Says how to get the metrics of members that have never served any. Returns undefined if there are none. */
 export function adviseOnMissingMetrics({ members, configFile }: ClusterView): Message | undefined {
+  const refusing = members.filter(({ sample }) =>
+    sample.metricsError?.attempts?.some(({ code }) => code === 'token-required'),
+  );
+  if (refusing.length > 0)
+    return {
+      text: `For the metrics of ${joinLabels(refusing)}, give the daemons a --token-file, and pass it with --daemon-token-file.`,
+      shorter: ["For metrics, pass the daemons' token with --daemon-token-file."],
+    };
   const hidden = listOutOfReach(members);
   if (hidden.length > 0) return adviseOnAccess(hidden);
   const missing = members.filter(({ sample, unseenRestart }) => {

@@ -15,9 +15,9 @@ const planDaemons = async (flags: Partial<ServeFlags>) => {
   return plan.daemons;
 };
 
-test("queries peer daemons with the local daemon's settings unless flags override them", async () => {
+test("queries peer daemons at the local daemon's port, and never with its token", async () => {
   expect(await planDaemons({})).toEqual({ port: 8080 });
-  expect(await planDaemons({ listen: '0.0.0.0:9443', tokenFile: token })).toEqual({ port: 9443, tokenFile: token });
+  expect(await planDaemons({ listen: '0.0.0.0:9443', tokenFile: token })).toEqual({ port: 9443 });
   expect(await planDaemons({ listen: ':9443', tokenFile: token, daemonPort: '9000', daemonTokenFile: other })).toEqual({
     port: 9000,
     tokenFile: other,
@@ -30,7 +30,6 @@ test("queries peer daemons with the local daemon's settings unless flags overrid
     port: 8080,
     ca: other,
     caFrom: '--daemon-cacert',
-    tokenFile: token,
   });
   expect(await planDaemons({ daemonPort: '0' })).toBeUndefined();
 });

@@ -6,9 +6,10 @@ import {
 } from '../../../src/collector/peer-daemons/member-page.ts';
 import { collectedFamilies, singleSeries } from '../../../src/model/metrics/registry.ts';
 import type { ClusterSample, MemberSample } from '../../../src/model/sample/sample.ts';
+import { sumSeries } from '../../../src/model/sample/series-index.ts';
 import { clusterId, leaderMetricSet, makeDaemonSample, memberId } from './member-pages.ts';
 
-const expected: ExpectedMember = { memberId, clusterId, host: '10.0.0.11:8080' };
+const expected: ExpectedMember = { memberId, clusterId, isVerified: true, host: '10.0.0.11:8080' };
 
 /** Renders the member page after these samples, as requested at `now`. */
 function renderPage(samples: readonly ClusterSample[], now = 1e9, localId: string | undefined = memberId): string {
@@ -38,6 +39,19 @@ describe('the page', () => {
     expect(metrics?.set.shape.keys).toEqual(leaderMetricSet.shape.keys);
     expect(metrics?.set.values).toEqual(leaderMetricSet.values);
     expect(metrics).toMatchObject({ from: 'http://127.0.0.1:2381/metrics', mono: 15_005, bytes: 190_000 });
+  });
+
+  test('gives a reader without TLS only its measurements', () => {
+    const stats = { upSeconds: 5, busySeconds: 1, diskBytes: 9 };
+    const startFiles = { volatileFiles: [{ storage: 'deleted', path: '/invented' }] } as const;
+    const host = { ...stats, startFiles, etcdProcess: { pid: 1, state: 'stopped' } } as const;
+    const page = renderPage([makeDaemonSample(0, { host })]);
+    const read = (isVerified: boolean) => readMemberPage(page, { ...expected, isVerified }).samples[0]?.member;
+    expect([read(true)?.host, read(false)?.host]).toEqual([host, stats]);
+    const sum = (isVerified: boolean, family: string) =>
+      sumSeries(read(isVerified)?.metrics?.set ?? expect.fail(), family);
+    expect([sum(true, 'etcd_disk_defrag_inflight'), sum(false, 'etcd_disk_defrag_inflight')]).toEqual([0, undefined]);
+    expect(sum(false, 'process_open_fds')).toBe(sumSeries(leaderMetricSet, 'process_open_fds'));
   });
 
   test("reuses the reader's cached shape, and shares one shape between its two samples", () => {

@@ -9,7 +9,7 @@ beforeEach(() => vi.useFakeTimers({ toFake: ['performance'] }));
 afterEach(() => vi.useRealTimers());
 
 /** Sets up a fake scraper. `pages` maps each URL to the id of the member that serves it, or to an error. */
-function setUpSource(pages: Record<string, string | Error>, sampledAt?: () => number) {
+function setUpSource(pages: Record<string, string | Error>, sampledAt?: () => number, isUnverified = false) {
   const asked: string[] = [];
   const scrape: Scraper['scrape'] = async (url) => {
     asked.push(url);
@@ -18,7 +18,7 @@ function setUpSource(pages: Record<string, string | Error>, sampledAt?: () => nu
     const set = { shape: createShape([`etcd_server_id{server_id="${page}"}`]), values: Float64Array.of(1) };
     return { from: url, seconds: 0, bytes: 1, mono: 0, set };
   };
-  const relay = { from: 'there', everySeconds: 15 };
+  const relay = { from: 'there', everySeconds: 15, isUnverified };
   const daemon: Pick<PeerMetrics, 'read'> | undefined = sampledAt && {
     read: async (url) => ({ ...(await scrape(url, 0)), mono: sampledAt(), relay }),
   };
@@ -142,6 +142,15 @@ describe("the member's peer daemon", () => {
     await read(false);
     await read();
     expect((await read()).metrics?.from).toBe('two');
+  });
+
+  test('adds metrics without TLS, but cannot make a dead member look alive', async () => {
+    const { read } = setUpSource({ daemon: 'm' }, () => performance.now(), true);
+    expect((await read()).metrics?.from).toBe('daemon');
+    for (let poll = 0; poll < 3; poll += 1) {
+      vi.advanceTimersByTime(2_000);
+      expect((await read(false)).metrics).toBeUndefined();
+    }
   });
 
   test('does not make a dead member look alive with samples from before its last response', async () => {
