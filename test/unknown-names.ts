@@ -43,6 +43,8 @@ const ids = new Set<string>([
 /** The registry's metrics, and every string literal in the code that writes the metrics page. */
 const metrics = new Set([
   ...metricIds.map(toExportedName),
+  // These labels look like metrics.
+  ...['etcdoc_group', 'etcdoc_symptom'],
   ...['src/report/metrics/', 'src/daemon/http/'].flatMap((folder) =>
     readdirSync(new URL(folder, root)).flatMap(
       (file) => lex(readFileSync(new URL(folder + file, root), 'utf8')).strings,

@@ -1,4 +1,5 @@
 import type { DaemonState, DaemonTotals } from '../../src/daemon/state/daemon-state.ts';
+import { createAlertGrouper } from '../../src/model/alerts/alert-groups.ts';
 import type { AlertNotification } from '../../src/model/alerts/notification.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
 
@@ -17,6 +18,7 @@ export type MutableDaemonState = { -readonly [K in keyof DaemonState]: DaemonSta
 
 /** Builds the state of a daemon that has just derived `view`. Without a view, the daemon has not polled yet. */
 export function makeDaemonState(view?: ClusterView, overrides: Partial<DaemonState> = {}): MutableDaemonState {
+  const firing = overrides.firing ?? (view ? listNotifications(view) : []);
   return {
     intervalSeconds: 2,
     scope: 'cluster',
@@ -31,7 +33,8 @@ export function makeDaemonState(view?: ClusterView, overrides: Partial<DaemonSta
     view,
     localId: view?.members[0]?.id,
     secondsSinceSample: () => 0.5,
-    firing: view ? listNotifications(view) : [],
+    firing,
+    grouped: createAlertGrouper()(firing, 0),
     totals: zeroTotals,
     ...overrides,
   };

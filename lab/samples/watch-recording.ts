@@ -1,3 +1,4 @@
+import { createAlertGrouper, type GroupedAlert } from '../../src/model/alerts/alert-groups.ts';
 import { createNotifier } from '../../src/model/alerts/notifier.ts';
 import type { Thresholds } from '../../src/model/metrics/thresholds.ts';
 import { createMonitor, type Monitor } from '../../src/model/monitor.ts';
@@ -20,6 +21,8 @@ export type WatchResult = {
   readonly monitor: Monitor;
   readonly views: readonly ClusterView[];
   readonly lines: readonly { readonly at: number; readonly check: string }[];
+  /** The start of each primary alert, which Alertmanager would notify. */
+  readonly pages: readonly { readonly at: number; readonly alert: GroupedAlert }[];
 };
 
 /** Processes recorded samples as the screen, `check` or the daemon would. */
@@ -33,6 +36,9 @@ export async function watchSamples(
   const notifier = createNotifier(300);
   const views: ClusterView[] = [];
   const lines: { at: number; check: string }[] = [];
+  const groupAlerts = createAlertGrouper();
+  const pages: WatchResult['pages'][number][] = [];
+  let primaries: readonly GroupedAlert[] = [];
   let count = 0;
   for await (const sample of samples) {
     const stride = Math.max(1, Math.floor(everySeconds / sample.intervalSeconds));
@@ -41,10 +47,13 @@ export async function watchSamples(
     const view = monitor.push({ ...sample, intervalSeconds: sample.intervalSeconds * stride });
     // Keep only the new events. Otherwise each view would retain the whole event log.
     views.push({ ...view, events: view.events.filter(({ at }) => at === view.at) });
-    const { reported } = notifier.update(view, sample.mono, () => true);
+    const reported = notifier.update(view, sample.mono);
     for (const { at, state, alert } of reported) if (state === 'firing') lines.push({ at, check: alert.check });
+    const known = primaries.map(({ first }) => first);
+    primaries = groupAlerts(notifier.firing, sample.mono).filter(({ isSymptom }) => !isSymptom);
+    for (const alert of primaries) if (!known.includes(alert.first)) pages.push({ at: view.at, alert });
   }
-  return { monitor, views, lines };
+  return { monitor, views, lines, pages };
 }
 
 /**

@@ -1,5 +1,6 @@
 import { thresholdSyntax } from '../../src/cli/options/threshold-values.ts';
 import { toAlertName } from '../../src/daemon/outputs/alertmanager.ts';
+import { outlastsWindow } from '../../src/model/alerts/alert-delay.ts';
 import { causeDefinitions } from '../../src/model/causes/causes.ts';
 import type { Check } from '../../src/model/checks/check.ts';
 import { checks, findCheckUnit, findSharedMetric, thresholdChecks } from '../../src/model/checks/checks.ts';
@@ -42,18 +43,20 @@ export const checkBlocks: PageBlocks = {
   },
   causes: () =>
     renderTable(
-      ['Cause', 'Title', 'Evidence'],
-      causeDefinitions.map(({ id, title, inputs }) => {
+      ['Cause', 'Title'],
+      causeDefinitions.map(({ id, title }) => {
         const formerId = legacyCauseIds[id];
         const name = formerId === undefined ? code(id) : `${code(id)}, also reported as ${code(formerId)}`;
-        return [name, toMarkdown(title), toMarkdown(inputs)];
+        return [name, toMarkdown(title)];
       }),
     ),
   ...Object.fromEntries(ruleSets.map(({ id, rules }) => [id, () => renderRules(rules, id === 'legacy')])),
 };
 
-const renderDelay = ({ forSeconds, outlastsWindow }: Check): string =>
-  [forSeconds && formatExact(forSeconds, 'seconds'), outlastsWindow && 'window'].filter(Boolean).join(', ');
+const renderDelay = (check: Check): string =>
+  [check.forSeconds && formatExact(check.forSeconds, 'seconds'), outlastsWindow(check) && 'window']
+    .filter(Boolean)
+    .join(', ');
 
 function renderThresholds({ id, levels, thresholdNote }: Check): readonly string[] {
   const unit = findCheckUnit(id) ?? 'count';

@@ -15,7 +15,7 @@ import { createDaemonLog, type DaemonLogEntry } from './log/daemon-log.ts';
 import type { LineSink } from './log/line-queue.ts';
 import { createOutputs } from './outputs/outputs.ts';
 import { findLocalMemberId, listLocalNames } from './peers/local-member.ts';
-import { watchPeerLiveness } from './peers/peer-liveness.ts';
+import { watchMemberHosts } from './peers/member-hosts.ts';
 
 export type DaemonComponents = ReturnType<typeof assembleDaemon>;
 
@@ -25,7 +25,6 @@ export function assembleDaemon(
   { sink, version }: { readonly sink: LineSink; readonly version: string },
 ) {
   const active = { configuration };
-  const { listen, tlsCertFile } = configuration.settings;
   const node = getDaemonNodeName();
   const log = createDaemonLog(sink, node, () => active.configuration.settings);
   // Keep running if stdout closes, because /metrics and the outputs still work.
@@ -33,12 +32,7 @@ export function assembleDaemon(
   const memberPage = openMemberPage();
   const outputs = createOutputs(version);
   const localNames = listLocalNames();
-  const peers = watchPeerLiveness({
-    listen,
-    secure: tlsCertFile !== undefined,
-    localNames,
-    getDnsName: () => active.configuration.settings.peers,
-  });
+  const memberHosts = watchMemberHosts();
   const daemon = createDaemon({
     settings: toDaemonSettings(configuration),
     node,
@@ -46,7 +40,6 @@ export function assembleDaemon(
       const { endpoints, metricsUrls } = active.configuration.plan;
       return findLocalMemberId(sample, [...endpoints, ...metricsUrls], localNames);
     },
-    peers,
     report: (notifications) => {
       log.writeNotifications(notifications);
       outputs.enqueue(notifications.filter((notification) => notification.kind === 'alert'));
@@ -70,6 +63,7 @@ export function assembleDaemon(
       push: (sample) => {
         const view = daemon.addSample(sample);
         memberPage.update(sample, daemon.state.localId);
+        void memberHosts.update(sample, active.configuration.settings.peers);
         logBackupGap(view);
         logWalProblem(sample);
         const entry = periodicReport.takeDue(view, sample.mono, active.configuration);
@@ -82,7 +76,7 @@ export function assembleDaemon(
       log.message('error', 'ETCD_LOOP', `${step} failed: ${errorMessage(error)}`);
     },
   });
-  return { active, daemon, sessions, outputs, memberPage, log, peers };
+  return { active, daemon, sessions, outputs, memberPage, log, memberHosts };
 }
 
 /** Logs each new reason why backups in a known directory are not checked, because no alert reports that. */

@@ -1,12 +1,8 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { alertMemoryMs } from '../loop/measure-recording.ts';
+import { createAlertGrouper, type GroupedAlert } from '../model/alerts/alert-groups.ts';
 import type { AlertNotification, Notification } from '../model/alerts/notification.ts';
-import {
-  createHeartbeatClock,
-  createNotifier,
-  createQuietNotifier,
-  type NotificationBatch,
-} from '../model/alerts/notifier.ts';
+import { createHeartbeatClock, createNotifier, createQuietNotifier } from '../model/alerts/notifier.ts';
 import { createMonitor, type Monitor, type MonitorOptions } from '../model/monitor.ts';
 import { getAccess, isOutOfReach, isStatusDenied, isUnstarted, seesLeader } from '../model/sample/access.ts';
 import type { ClusterSample, ErrorKind } from '../model/sample/sample.ts';
@@ -14,8 +10,6 @@ import type { Alert } from '../model/view/finding.ts';
 import { incrementCount } from '../util/collections.ts';
 import { formatDuration } from '../util/format.ts';
 import type { LineQueue } from './log/line-queue.ts';
-import type { PeerLiveness } from './peers/peer-liveness.ts';
-import { createAlertFilter } from './peers/reporting-daemon.ts';
 import {
   type DaemonState,
   type DaemonTotals,
@@ -34,7 +28,7 @@ export type DaemonOptions = {
   readonly settings: DaemonSettings;
   readonly node: string;
   readonly findLocalId: (sample: ClusterSample) => string | undefined;
-  readonly peers: Pick<PeerLiveness, 'probe' | 'isAlive'> | undefined;
+  /** Called after every sample, even without notifications. */
   readonly report: (notifications: readonly Notification[]) => void;
   /** Wall-clock and monotonic time in ms. */
   readonly clock: () => { readonly at: number; readonly mono: number };
@@ -48,9 +42,11 @@ const historySeconds = 3600;
 /** Turns samples into notifications, and maintains the daemon's state and counters. Performs no I/O. */
 export function createDaemon(options: DaemonOptions) {
   let { settings } = options;
-  const { clock, peers } = options;
+  const { clock } = options;
   const counters = createCounters(options);
   const notifier = createNotifier(settings.repeatSeconds);
+  const groupAlerts = createAlertGrouper();
+  let grouped: readonly GroupedAlert[] = [];
   const collectQuiet = createQuietNotifier();
   const heartbeat = createHeartbeatClock(settings.heartbeatSeconds);
   const isInBootWait = createBootWait(options.hostUptimeSeconds);
@@ -82,6 +78,9 @@ export function createDaemon(options: DaemonOptions) {
     get firing() {
       return notifier.firing.map(addRunbook);
     },
+    get grouped() {
+      return grouped;
+    },
     get runbookPage(): RunbookPage | undefined {
       return settings.runbookUrl === undefined ? ownRunbookPage : { url: settings.runbookUrl, source: 'setting' };
     },
@@ -92,10 +91,10 @@ export function createDaemon(options: DaemonOptions) {
     return { ...notification, runbook: page && formatRunbookLink(page, notification.alert.check) };
   }
 
-  function report({ changes, reported }: NotificationBatch, others: readonly Notification[] = []) {
-    counters.countAlerts(changes);
-    const batch = [...reported.map(addRunbook), ...others];
-    if (batch.length > 0) options.report(batch);
+  function report(alerts: readonly AlertNotification[], others: readonly Notification[] = []) {
+    counters.countAlerts(alerts);
+    grouped = groupAlerts(state.firing, clock().mono);
+    options.report([...alerts.map(addRunbook), ...others]);
   }
 
   return {
@@ -110,16 +109,13 @@ export function createDaemon(options: DaemonOptions) {
       const { localId } = state;
       const view = monitor.push(sample);
       counters.countSample(sample, localId);
-      if (settings.scope === 'local' && localId !== undefined) peers?.probe(view, localId);
-      const isDaemonAlive = peers?.isAlive ?? (() => undefined);
-      const shouldReport = createAlertFilter(view, { scope: settings.scope, localId, isDaemonAlive });
       waitsForEtcd = isInBootWait(sample, settings);
       const alertView = waitsForEtcd ? { ...view, alerts: [] } : view;
-      const updates = notifier.update(alertView, sample.mono, shouldReport);
+      const updates = notifier.update(alertView, sample.mono);
       const health = { status: getHealthStatus(state), firing: state.firing.length };
       const bootNote = waitsForEtcd && { summary: formatBootWait(settings) };
       const dueHeartbeat = heartbeat.takeDue(view, sample.mono, { ...health, ...bootNote });
-      report(updates, [...collectQuiet(view, shouldReport), ...(dueHeartbeat ? [dueHeartbeat] : [])]);
+      report(updates, [...collectQuiet(view), ...(dueHeartbeat ? [dueHeartbeat] : [])]);
       return view;
     },
     /** Raises an alert if samples have stopped. Call it between samples. */
@@ -205,8 +201,8 @@ function createCounters(sources: Pick<DaemonOptions, 'lines' | 'getOutputCounts'
       totals.samples += 1;
       for (const kind of listErrorKinds(sample, localId)) incrementCount(totals.scrapeErrors, kind);
     },
-    countAlerts: (changes: readonly AlertNotification[]) => {
-      for (const { occasion, alert, severity } of changes)
+    countAlerts: (notifications: readonly AlertNotification[]) => {
+      for (const { occasion, alert, severity } of notifications)
         if (occasion === 'raised') incrementCount(totals.alerts, toAlertCountKey(alert.check, severity));
     },
     countLoopError: () => {

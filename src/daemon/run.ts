@@ -28,11 +28,14 @@ export async function runDaemon(program: DaemonProgram): Promise<void> {
   const configWatch = await runDeferredReads(() => watchConfig(program.configFiles));
   const configuration = await program.readConfig();
   const components = assembleDaemon(configuration, program);
-  const { daemon, sessions, outputs, memberPage, log } = components;
+  const { daemon, sessions, outputs, memberPage, memberHosts, log } = components;
   const feed = await configuration.openFeed();
   outputs.open(configuration.outputs, daemon.state);
   const options = toListenerOptions(program.version, configuration.settings);
-  const listener = await openListener(options, daemon.state, { memberPage: memberPage.text });
+  const listener = await openListener(options, daemon.state, {
+    memberPage: memberPage.text,
+    isMemberHost: memberHosts.has,
+  });
   daemon.setOwnRunbookUrl(buildOwnRunbookUrl(listener.address, options.tls !== undefined));
   logStart(program.version, components, listener);
 
@@ -71,7 +74,7 @@ function logStart(version: string, { active, log }: DaemonComponents, { address 
 
 /** Checks for a stalled loop and logs new problems. Returns a function that stops the checks. */
 export function startPeriodicChecks(components: DaemonComponents, listener: HttpListener, everyMs = 1000): () => void {
-  const { daemon, outputs, log, peers } = components;
+  const { daemon, outputs, log, memberHosts } = components;
   let logged: readonly string[] = [];
   let lastDnsProblem: string | undefined;
   return repeatEvery(everyMs, () => {
@@ -81,11 +84,9 @@ export function startPeriodicChecks(components: DaemonComponents, listener: Http
     for (const problem of problems) if (!logged.includes(problem)) log.message('error', 'ETCD_CONFIG', problem);
     logged = problems;
     // A pod often starts before cluster DNS, so this is only a warning.
-    const dnsProblem = peers.problem();
-    if (dnsProblem === lastDnsProblem) return;
+    const dnsProblem = memberHosts.problem();
+    if (dnsProblem !== undefined && dnsProblem !== lastDnsProblem) log.message('warn', 'ETCD_CONFIG', dnsProblem);
     lastDnsProblem = dnsProblem;
-    if (dnsProblem !== undefined) log.message('warn', 'ETCD_CONFIG', dnsProblem);
-    else if (peers.hasResolved()) log.message('info', 'ETCD_CONFIG', 'serve.peers: the name now resolves');
   });
 }
 

@@ -9,7 +9,7 @@ import {
   withRead,
 } from '../../lab/samples/samples.ts';
 import { readServeSettings } from '../../src/cli/options/daemon-configuration.ts';
-import { createDaemon, type DaemonOptions, type DaemonSettings } from '../../src/daemon/daemon.ts';
+import { createDaemon, type DaemonSettings } from '../../src/daemon/daemon.ts';
 import { getHealthStatus } from '../../src/daemon/state/daemon-state.ts';
 import type { Notification } from '../../src/model/alerts/notification.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
@@ -17,18 +17,13 @@ import type { ClusterSample } from '../../src/model/sample/sample.ts';
 const settings: DaemonSettings = readServeSettings({}, {}, undefined);
 
 /** Creates a daemon on member c's host that uses the samples' clock, and captures its notifications. */
-function createTestDaemon(
-  change: Partial<DaemonSettings> = {},
-  peers?: DaemonOptions['peers'],
-  uptimeAtStart = 86_400,
-) {
+function createTestDaemon(change: Partial<DaemonSettings> = {}, uptimeAtStart = 86_400) {
   let mono = 1_000_000;
   let reported: string[] = [];
   const daemon = createDaemon({
     settings: { ...settings, ...change },
     node: 'cp-3',
     findLocalId: ({ members }) => members.find(({ name, status }) => name === 'c' && status)?.id,
-    peers,
     report: (notices: readonly Notification[]) => {
       reported.push(
         ...notices.map((notice) =>
@@ -107,7 +102,7 @@ describe('a daemon that starts 20 seconds after its host, before etcd', () => {
   const alarm = expect.stringMatching(/^raised endpoint-down/);
 
   test('waits for it, and is not healthy meanwhile', () => {
-    const { addSample, state } = createTestDaemon({}, undefined, 20);
+    const { addSample, state } = createTestDaemon({}, 20);
     expect([0, 15, 30, 45, 60].flatMap((seconds) => addSample(nobodyAt(seconds)))).toEqual(['heartbeat initializing']);
     expect(getHealthStatus(state)).toBe('initializing');
     expect(addSample(sampleCluster(75))).toEqual([]);
@@ -115,20 +110,20 @@ describe('a daemon that starts 20 seconds after its host, before etcd', () => {
   });
 
   test('raises the alert once host uptime reaches three minutes', () => {
-    const { addSample } = createTestDaemon({}, undefined, 20);
+    const { addSample } = createTestDaemon({}, 20);
     expect(addSample(nobodyAt(0))).not.toContainEqual(alarm);
     expect(addSample(nobodyAt(150))).not.toContainEqual(alarm);
     expect(addSample(nobodyAt(165))).toContainEqual(alarm);
   });
 
   test('stops waiting once etcd has responded', () => {
-    const { addSample } = createTestDaemon({}, undefined, 20);
+    const { addSample } = createTestDaemon({}, 20);
     addSample(sampleCluster(0));
     expect(addSample(sampleCluster(30, { c: 'down' }))).toContain('raised member-down c');
   });
 
   test.each([{ scope: 'cluster' }, { bootWaitSeconds: 0 }] as const)('does not wait with %o', (change) => {
-    expect(createTestDaemon(change, undefined, 20).addSample(nobodyAt(0))).toContainEqual(alarm);
+    expect(createTestDaemon(change, 20).addSample(nobodyAt(0))).toContainEqual(alarm);
   });
 });
 
@@ -173,18 +168,11 @@ describe('a daemon', () => {
     expect(getHealthStatus(state)).toBe('stale');
   });
 
-  test('leaves cluster alerts to the lowest-id daemon, but still shows and counts them', () => {
-    const { addSample, state } = createTestDaemon({}, { probe: () => undefined, isAlive: () => true });
-    addSample(sampleCluster(0));
-    expect(addSample(sampleCluster(15, full))).toEqual([]);
-    expect(state.firing.map(({ alert }) => alert.check)).toContain('alarm-nospace');
-    expect(state.totals.alerts.get('alarm-nospace critical')).toBe(1);
-  });
-
-  test('reports all alerts when scope is cluster', () => {
-    const { addSample } = createTestDaemon({ scope: 'cluster' }, { probe: () => undefined, isAlive: () => true });
+  test.each(['local', 'cluster'] as const)('reports and counts every alert with scope %s', (scope) => {
+    const { addSample, state } = createTestDaemon({ scope });
     addSample(sampleCluster(0));
     expect(addSample(sampleCluster(15, full))).toContain('raised alarm-nospace cluster');
+    expect(state.totals.alerts.get('alarm-nospace critical')).toBe(1);
   });
 
   test('resolves only the alerts that new thresholds no longer raise', async () => {

@@ -45,7 +45,7 @@ test('after half a day of samples the daemon uses no more memory than after its 
   const lines = createLineQueue({ write: () => false, once: () => {} }, String, 50);
   const daemon = createDaemon({
     settings: { ...readServeSettings({}, {}, undefined), intervalSeconds },
-    ...{ node: 'cp-1', findLocalId: ({ members }) => members[0]?.id, peers: undefined, lines },
+    ...{ node: 'cp-1', findLocalId: ({ members }) => members[0]?.id, lines },
     report: (notices: readonly Notification[]) => {
       reportCount += notices.length;
       for (const notice of notices) lines.write(formatLogLine(toDaemonLogEntry(notice, 'cp-1'), 'json'));

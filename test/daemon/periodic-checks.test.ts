@@ -24,7 +24,7 @@ test('reports an unusable file once, and again if it fails after recovering', ()
       },
     },
     outputs: { takeNewProblems: () => [] },
-    peers: { problem: () => undefined },
+    memberHosts: { problem: () => undefined },
     log: { message: (level: string, msg: string, text: string) => void messages.push(`${level} ${msg} ${text}`) },
   };
   const listener = { problems: () => now.ofListener };
@@ -47,17 +47,14 @@ test('reports an unusable file once, and again if it fails after recovering', ()
   stop();
 });
 
-test.each([
-  ['resolves', true, ['info ETCD_CONFIG serve.peers: the name now resolves']],
-  ['is no longer needed', false, []],
-])('warns once about an unresolved peers name that later %s', (_, hasResolved, expected) => {
+test('warns once about an unresolved peers name', () => {
   vi.useFakeTimers();
   const lines: string[] = [];
   let problem: string | undefined = 'no such name';
   const components = {
     daemon: { checkStalled: () => undefined, state: {} },
     outputs: { takeNewProblems: () => [] },
-    peers: { problem: () => problem, hasResolved: () => problem === undefined && hasResolved },
+    memberHosts: { problem: () => problem },
     log: { message: (level: string, msg: string, text: string) => void lines.push(`${level} ${msg} ${text}`) },
   };
   const listener = { problems: () => [] };
@@ -66,5 +63,5 @@ test.each([
   problem = undefined;
   vi.advanceTimersByTime(3000);
   stop();
-  expect(lines).toEqual(['warn ETCD_CONFIG no such name', ...expected]);
+  expect(lines).toEqual(['warn ETCD_CONFIG no such name']);
 });

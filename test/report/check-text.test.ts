@@ -63,7 +63,7 @@ describe('-v', () => {
   });
 
   test.each([
-    ['what passed, with the numbers', /^ {2}PASS alarm-nospace; read Status\.errors$/m],
+    ['what passed, with the numbers', /^ {2}PASS alarm-nospace; read Status\.errors, or else etcd's \/health$/m],
     ['what passed where it could look', /^ {2}PART backend-commit-p99; backend commit p99 a 4 ms,/m],
     ['what was found', /^ {2}CRIT member-down; read /m],
     ['what could not be judged, and why', /^ {2}\? {4}growth-forecast; .*needs \S+ more history/m],

@@ -157,8 +157,8 @@ export function createServeCommand(): Command {
   const command = new Command('serve').description('run the daemon: alerts on stdout, /health and /metrics');
   addHelp(addFlags(command, daemonKeys), {
     examples: [
-      ['Monitor the local member (one daemon per member)', 'etcdoc serve'],
-      ['Monitor the whole cluster with one daemon', 'etcdoc serve --scope cluster'],
+      ["Monitor the cluster from a member's host", 'etcdoc serve'],
+      ['Monitor the cluster from another host', 'etcdoc serve --scope cluster'],
     ],
     notes: [
       'Prometheus scrapes /metrics. The alert rules are in manifests/monitoring/prometheusrule.yaml, in the source and in the npm package, and under /usr/share/doc/etcdoc with the deb and rpm packages. With the Prometheus Operator, run kubectl apply -k manifests/monitoring in the source, which adds a Grafana dashboard too.',

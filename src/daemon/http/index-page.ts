@@ -15,7 +15,7 @@ import { formatValue } from '../../util/format.ts';
 import { formatRfc3339 } from '../../util/time.ts';
 import type { DaemonState } from '../state/daemon-state.ts';
 import { isLoopStalled } from '../state/daemon-state.ts';
-import type { PageData, PageResponse } from './page.ts';
+import type { PageClient, PageData, PageResponse } from './page.ts';
 import { contentTypes } from './page.ts';
 
 const maxListedMembers = 32;
@@ -23,16 +23,15 @@ const maxTextLength = 4000;
 const styleHash = createHash('sha256').update(baseStylesheet.markup).digest('base64');
 
 /** Shows the screen's first lines and the members. The page loads no resources and has no scripts. */
-export function renderIndexPage({ daemonState, version, pages }: PageData): PageResponse {
-  const { view, scope, node, intervalSeconds } = daemonState;
-  const scopeText = scope === 'local' ? 'the member on this host' : 'the whole cluster';
+export function renderIndexPage({ daemonState, version, pages }: PageData, { isTrusted }: PageClient): PageResponse {
+  const { view, node, intervalSeconds } = daemonState;
   const lastSample =
     view && `The last sample, of cluster ${view.clusterId ?? '(unknown id)'}, is from ${formatRfc3339(view.at)}.`;
   const links = pages.map(({ path, description }) => html`<li><a href="${path}">${path}</a>: ${description}</li>\n`);
   const body = html`<h1>etcdoc ${version} on ${redact(node)}</h1>
-${renderCluster(daemonState)}
+${renderCluster(daemonState, isTrusted)}
 <h2>This daemon</h2>
-<p>It alerts on ${scopeText}, and polls every ${intervalSeconds} s. ${redact(lastSample)}</p>
+<p>It polls every ${intervalSeconds} s. ${redact(lastSample)}</p>
 <ul>
 ${links}</ul>
 `;
@@ -46,12 +45,14 @@ ${links}</ul>
   };
 }
 
-function renderCluster(daemonState: DaemonState): Markup {
+function renderCluster(daemonState: DaemonState, isTrusted: boolean): Markup {
   if (isLoopStalled(daemonState)) return renderVerdict('UNKNOWN', 'gray', 'No new samples are arriving.');
   if (daemonState.view === undefined)
     return renderVerdict('UNKNOWN', 'gray', 'etcdoc is waiting for the first sample.');
   const view = shortenViewNames(daemonState.view);
-  const { badge, headline, effect } = getDiagnosis(view);
+  const diagnosis = getDiagnosis(view);
+  const { badge } = diagnosis;
+  const { headline, effect } = isTrusted ? diagnosis : summarizeForOthers(daemonState);
   const rows = view.members.slice(0, maxListedMembers).map((member) => renderMember(view, member));
   const table = renderHtmlTable(['member', 'role', 'health', 'fsync p99', 'commit p99', 'database'], rows);
   const disabled = view.disabledChecks?.length ? `Disabled checks: ${view.disabledChecks.join(', ')}.` : '';
@@ -59,6 +60,14 @@ function renderCluster(daemonState: DaemonState): Markup {
 <p>${redact(effect)} ${disabled}</p>
 <h2>Members</h2>
 ${rows.length > 0 ? table : html`<p>No member was found.</p>`}`;
+}
+
+function summarizeForOthers({ firing }: DaemonState): { readonly headline: string; readonly effect: string } {
+  const checks = [...new Set(firing.map(({ alert }) => alert.check))];
+  return {
+    headline: checks.length > 0 ? `Firing alerts: ${checks.join(', ')}.` : 'No alert is firing.',
+    effect: "The diagnosis is shown only on the daemon's host, or with the token of --token-file.",
+  };
 }
 
 const renderVerdict = (label: string, color: StateColor, headline: string): Markup =>

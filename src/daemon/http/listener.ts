@@ -24,6 +24,8 @@ export type ListenerOptions = {
   readonly limits?: Partial<ListenerLimits> | undefined;
 };
 
+type MemberPageSource = Pick<PageData, 'memberPage'> & { readonly isMemberHost: (address: string) => boolean };
+
 export type HttpListener = Awaited<ReturnType<typeof openListener>>;
 
 const refreshIntervalMs = 5000;
@@ -32,7 +34,7 @@ const refreshIntervalMs = 5000;
 export async function openListener(
   options: ListenerOptions,
   daemonState: DaemonState,
-  { memberPage }: Pick<PageData, 'memberPage'>,
+  { memberPage, isMemberHost }: MemberPageSource,
 ) {
   const limits: ListenerLimits = { ...listenerLimits, ...options.limits };
   const tls = options.tls && openListenerTls(options.tls);
@@ -42,7 +44,7 @@ export async function openListener(
   const pages = options.metrics === false ? daemonPages.filter(({ path }) => path !== '/metrics') : daemonPages;
   const data: PageData = { daemonState, version: options.version, pages, renderMetrics: metrics.text, memberPage };
   const http = createHttpServer(limits);
-  const handleRequest = createRequestHandler({ data, token, limits, traffic });
+  const handleRequest = createRequestHandler({ data, token, isMemberHost, limits, traffic });
   http.on('request', handleRequest);
   // Reject `Expect: 100-continue` before the client sends its body.
   http.on('checkContinue', handleRequest);

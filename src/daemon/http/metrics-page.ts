@@ -1,6 +1,9 @@
+import type { GroupedAlert } from '../../model/alerts/alert-groups.ts';
+import { describePublicAlert } from '../../model/alerts/alert-text.ts';
 import { listChecks } from '../../model/checks/custom-thresholds.ts';
 import type { CheckId } from '../../model/core/check-id.ts';
 import { errorKinds } from '../../model/sample/sample.ts';
+import type { Confidence } from '../../model/view/cause.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { getCheckMetric } from '../../report/check-metric.ts';
 import { writeExposition } from '../../report/metrics/exposition.ts';
@@ -17,6 +20,7 @@ import { buildViewFamilies, toSubjectLabels } from '../../report/metrics/view-fa
 import { kernelFs } from '../../system/guarded-fs/deferred-fs.ts';
 import { repeatEvery } from '../../system/repeat.ts';
 import { sum } from '../../util/math.ts';
+import { toRoutingLabels } from '../state/alert-labels.ts';
 import { type DaemonState, getHealthStatus, isLoopStalled, toAlertCountKey } from '../state/daemon-state.ts';
 import type { HttpTraffic } from './traffic.ts';
 
@@ -79,7 +83,7 @@ export function collectDaemonMetrics(daemonState: DaemonState, runtime: RuntimeI
   ];
 }
 
-function collectAlertMetrics({ firing, totals, view, runbookPage }: DaemonState): readonly ExportedFamily[] {
+function collectAlertMetrics({ grouped, totals, view, runbookPage }: DaemonState): readonly ExportedFamily[] {
   return [
     gaugeFamily(
       'etcdoc_runbook_info',
@@ -89,7 +93,13 @@ function collectAlertMetrics({ firing, totals, view, runbookPage }: DaemonState)
     gaugeFamily(
       'etcdoc_alert_active',
       'Firing alerts. Resolved alerts have no series.',
-      firing.map(({ alert, severity }) => [{ check: alert.check, severity, ...toSubjectLabels(alert) }, 1]),
+      grouped.map((alert) => [{ ...toRoutingLabels(alert), ...toSubjectLabels(alert.first.alert) }, 1]),
+    ),
+    gaugeFamily(
+      'etcdoc_alert_info',
+      'The cause and the first step of each firing alert. The value is higher if this daemon knows more about it.',
+      // A warning that became critical is listed twice.
+      new Map(grouped.map((alert) => [alert.first.alert.key, toAlertInfo(alert)])).values(),
     ),
     counterFamily(
       'etcdoc_alerts_total',
@@ -102,6 +112,14 @@ function collectAlertMetrics({ firing, totals, view, runbookPage }: DaemonState)
       ),
     ),
   ];
+}
+
+const confidenceScores: Readonly<Record<Confidence, number>> = { low: 2, medium: 4, high: 6 };
+
+function toAlertInfo({ first: { alert }, current }: GroupedAlert) {
+  const { cause } = current;
+  const score = cause ? confidenceScores[cause.confidence] + Number(cause.hasLocalReason === true) : 1;
+  return [{ check: alert.check, ...toSubjectLabels(alert), ...describePublicAlert(current) }, score] as const;
 }
 
 const listCheckIds = (view: DaemonState['view']): readonly CheckId[] =>

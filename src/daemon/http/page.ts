@@ -1,15 +1,6 @@
 import type { ExpositionFormat } from '../../report/metrics/exposition-format.ts';
 import type { DaemonState } from '../state/daemon-state.ts';
 
-/** The `Server` header. It identifies a peer daemon, because another program could be listening on that port. */
-export const serverName = 'etcdoc';
-
-/** Header of `/livez`: the id of the member on the daemon's host. */
-export const memberHeader = 'etcdoc-member';
-
-/** Set on `/livez` while the daemon cannot write its log, so that its peers take over the cluster alerts. */
-export const silentHeader = 'etcdoc-silent';
-
 export const contentTypes = {
   json: 'application/json; charset=utf-8',
   plain: 'text/plain; charset=utf-8',
@@ -25,6 +16,15 @@ export type PageData = {
   readonly memberPage: () => string | undefined;
 };
 
+export type PageClient = {
+  readonly accept: string | undefined;
+  /**
+   * The client has the token or runs on this host. Any other client gets only states, ids and numbers, because the text
+   * of a finding can name keys, namespaces, writers and files.
+   */
+  readonly isTrusted: boolean;
+};
+
 export type PageResponse = {
   readonly status: number;
   readonly type: string;
@@ -37,7 +37,9 @@ export type HttpPage = {
   readonly description: string;
   /** Needs no token, because kubelet probes and browsers send none. Such a page must not show cluster data. */
   readonly isPublic?: true | undefined;
+  /** Among the clients that are not trusted, only the members' hosts can read it. */
+  readonly isForMembers?: true | undefined;
   /** Counts toward the limit on in-flight responses. */
   readonly isLarge?: true | undefined;
-  readonly render: (data: PageData, accept: string | undefined) => PageResponse | Promise<PageResponse>;
+  readonly render: (data: PageData, client: PageClient) => PageResponse | Promise<PageResponse>;
 };

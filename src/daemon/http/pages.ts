@@ -1,3 +1,4 @@
+import { describeCheckAlert } from '../../model/alerts/alert-text.ts';
 import type { AlertNotification, Heartbeat } from '../../model/alerts/notification.ts';
 import { getCheckMetric } from '../../report/check-metric.ts';
 import { expositionTypes, negotiateFormat } from '../../report/metrics/exposition-format.ts';
@@ -6,20 +7,20 @@ import { formatIsoTime } from '../../util/time.ts';
 import { formatFiring } from '../log/daemon-log.ts';
 import { type DaemonState, getHealthStatus } from '../state/daemon-state.ts';
 import { runbooksPath } from '../state/runbook-url.ts';
-import { contentTypes, type HttpPage, memberHeader, type PageResponse, silentHeader } from './page.ts';
+import { contentTypes, type HttpPage, type PageResponse } from './page.ts';
 
 export const daemonPages: readonly HttpPage[] = [
   {
     path: '/',
     description: 'this page',
-    render: async (data) => (await import('./index-page.ts')).renderIndexPage(data),
+    render: async (data, client) => (await import('./index-page.ts')).renderIndexPage(data, client),
   },
   {
     path: '/health',
     description: 'cluster status and firing alerts as JSON; 200 if healthy, 503 otherwise',
-    render: ({ daemonState }) => {
+    render: ({ daemonState }, { isTrusted }) => {
       const status = getHealthStatus(daemonState);
-      const body = renderHealth(status, daemonState);
+      const body = renderHealth(status, daemonState, isTrusted);
       return { status: status === 'healthy' ? 200 : 503, type: contentTypes.json, body };
     },
   },
@@ -30,7 +31,7 @@ export const daemonPages: readonly HttpPage[] = [
     render: ({ daemonState }) =>
       daemonState.secondsSinceSample() > getDeadlockSeconds(daemonState)
         ? unavailable('the polling loop is stalled\n')
-        : { ...ok('ok\n'), headers: { ...buildMemberHeader(daemonState), ...buildSilentHeader(daemonState) } },
+        : ok('ok\n'),
   },
   {
     path: '/readyz',
@@ -42,7 +43,7 @@ export const daemonPages: readonly HttpPage[] = [
     path: '/metrics',
     description: 'Prometheus metrics; OpenMetrics on request',
     isLarge: true,
-    render: async ({ renderMetrics }, accept) => {
+    render: async ({ renderMetrics }, { accept }) => {
       const format = negotiateFormat(accept);
       const headers = { Vary: 'Accept' };
       return { status: 200, type: expositionTypes[format], body: await renderMetrics(format), headers };
@@ -51,6 +52,7 @@ export const daemonPages: readonly HttpPage[] = [
   {
     path: '/member',
     description: 'the last raw sample of the local member, for etcdoc top on other hosts',
+    isForMembers: true,
     isLarge: true,
     render: ({ memberPage }) => {
       const body = memberPage();
@@ -70,38 +72,28 @@ export const daemonPages: readonly HttpPage[] = [
 const ok = (body: string): PageResponse => ({ status: 200, type: contentTypes.plain, body });
 const unavailable = (body: string): PageResponse => ({ status: 503, type: contentTypes.plain, body });
 
-/** Validates the id, so that untrusted text cannot get into a header. */
-function buildMemberHeader({ localId = '' }: DaemonState): PageResponse['headers'] {
-  return /^[0-9a-f]{1,16}$/.test(localId) ? { [memberHeader]: localId } : undefined;
-}
-
-/** Tolerates a briefly full disk or a busy stdout reader. */
-const maxBlockedSeconds = 10;
-
-function buildSilentHeader({ totals }: DaemonState): PageResponse['headers'] {
-  return totals.linesStuckSeconds > maxBlockedSeconds ? { [silentHeader]: 'true' } : undefined;
-}
-
 /** After this long without a sample, only a restart helps. Even with etcd down, timeouts bound each poll. */
 function getDeadlockSeconds({ intervalSeconds }: DaemonState): number {
   return Math.max(60, 5 * intervalSeconds);
 }
 
-function renderHealth(status: Heartbeat['status'], { sample, firing }: DaemonState): string {
+function renderHealth(status: Heartbeat['status'], { sample, firing }: DaemonState, isTrusted: boolean): string {
   const body = {
     status,
     last_check: sample === undefined ? null : formatIsoTime(sample.at),
-    alerts: firing.map(toHealthAlert),
+    alerts: firing.map((notification) => toHealthAlert(notification, isTrusted)),
   };
   return redactUrls(formatJson(body));
 }
 
-function toHealthAlert(notification: AlertNotification) {
+function toHealthAlert(notification: AlertNotification, isTrusted: boolean) {
   const { alert, severity, cause, runbook } = notification;
   return {
     check: alert.check,
     metric: getCheckMetric(alert.check),
-    message: formatFiring(notification),
+    message: isTrusted ? formatFiring(notification) : describeCheckAlert(alert.check).problem,
+    value: alert.finding.value ?? null,
+    threshold: alert.finding.threshold ?? null,
     severity,
     member: alert.subjectName,
     since: formatIsoTime(alert.raisedAt),

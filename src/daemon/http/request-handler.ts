@@ -4,7 +4,8 @@ import type { Socket } from 'node:net';
 import { readDaemonToken } from '../../system/credential-file.ts';
 import { type WatchedFiles, watchFiles } from '../../system/watched-files.ts';
 import { withUsageErrors } from '../../text/errors.ts';
-import { contentTypes, type HttpPage, type PageData, type PageResponse, serverName } from './page.ts';
+import { isLoopback } from '../../util/address.ts';
+import { contentTypes, type HttpPage, type PageClient, type PageData, type PageResponse } from './page.ts';
 import type { ListenerLimits, RejectReason, TrafficCounter } from './traffic.ts';
 
 /** Only the hash of the bearer token stays in memory. */
@@ -13,6 +14,7 @@ export type TokenHash = WatchedFiles<Buffer>;
 type HandlerOptions = {
   readonly data: PageData;
   readonly token: TokenHash | undefined;
+  readonly isMemberHost: (address: string) => boolean;
   readonly limits: ListenerLimits;
   readonly traffic: TrafficCounter;
 };
@@ -20,7 +22,7 @@ type HandlerOptions = {
 type Rejection = PageResponse & { readonly reason: RejectReason };
 
 /** Responses never echo any part of the request. */
-export function createRequestHandler({ data, token, limits, traffic }: HandlerOptions) {
+export function createRequestHandler({ data, token, isMemberHost, limits, traffic }: HandlerOptions) {
   const pagesByPath = new Map(data.pages.map((page) => [page.path, page]));
   const pending = limitPendingResponses(limits, () => traffic.countRejection('slow'));
 
@@ -29,6 +31,9 @@ export function createRequestHandler({ data, token, limits, traffic }: HandlerOp
     const query = url.indexOf('?');
     return pagesByPath.get(query < 0 ? url : url.slice(0, query));
   }
+
+  const isTrusted = ({ headers, socket }: IncomingMessage): boolean =>
+    token ? hasValidToken(headers.authorization, token) : isFromThisHost(socket);
 
   async function handleRequest(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const page = findPage(request.url);
@@ -44,15 +49,15 @@ export function createRequestHandler({ data, token, limits, traffic }: HandlerOp
       send(request, response, reply);
       return;
     }
-    const reply = await renderPage(page, request.headers.accept);
+    const reply = await renderPage(page, { accept: request.headers.accept, isTrusted: isTrusted(request) });
     if (request.socket.destroyed) return;
     traffic.countResponse(page.path, reply.status);
     send(request, response, reply);
   }
 
-  async function renderPage(page: HttpPage, accept: string | undefined): Promise<PageResponse> {
+  async function renderPage(page: HttpPage, client: PageClient): Promise<PageResponse> {
     try {
-      return await page.render(data, accept);
+      return await page.render(data, client);
     } catch {
       // The error could contain untrusted text or secrets, so the response omits it.
       traffic.countRejection('failed');
@@ -70,8 +75,10 @@ export function createRequestHandler({ data, token, limits, traffic }: HandlerOp
       !url.startsWith('/') || httpVersionMajor < 1 || (headers.host === undefined && httpVersion === '1.1');
     if (isMalformed) return reject('malformed', 400, 'bad request\n', { Connection: 'close' });
     if (!page) return unknownPage;
-    if (token && !page.isPublic && !hasValidToken(headers.authorization, token))
+    if (token && !page.isPublic && !isTrusted(request))
       return reject('unauthorized', 401, 'a bearer token is required\n', { 'WWW-Authenticate': 'Bearer' });
+    if (page.isForMembers && !isTrusted(request) && !isMemberHost(getClientAddress(request.socket)))
+      return reject('unauthorized', 403, "without a token, only the members' hosts can read this page\n");
     if (page.isLarge && pending.isFull())
       return reject('in-flight', 503, 'too many concurrent requests\n', { 'Retry-After': '1' });
     return undefined;
@@ -93,6 +100,15 @@ function reject(reason: RejectReason, status: number, body: string, headers?: Re
   return { reason, status, type: contentTypes.plain, body, headers };
 }
 
+/** A listener on `::` reports an IPv4 client as an IPv4-mapped address. */
+const getClientAddress = ({ remoteAddress = '' }: Socket): string => remoteAddress.replace(/^::ffff:(?=\d+\.)/, '');
+
+/** A connection to one of the host's own addresses comes from that address. */
+function isFromThisHost(socket: Socket): boolean {
+  const address = getClientAddress(socket);
+  return isLoopback(address) || (address !== '' && socket.remoteAddress === socket.localAddress);
+}
+
 function hasBody({ headers }: IncomingMessage): boolean {
   const length = headers['content-length'];
   return headers['transfer-encoding'] !== undefined || (length !== undefined && length !== '0');
@@ -107,7 +123,7 @@ function send(request: IncomingMessage, response: ServerResponse, { status, type
     'X-Content-Type-Options': 'nosniff',
     'Content-Security-Policy': "default-src 'none'; frame-ancestors 'none'",
     'Referrer-Policy': 'no-referrer',
-    Server: serverName,
+    Server: 'etcdoc',
     ...headers,
   });
   response.end(request.method === 'HEAD' ? undefined : bytes);

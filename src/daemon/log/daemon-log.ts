@@ -78,7 +78,7 @@ function toAlertEntry(notification: AlertNotification, node: string): DaemonLogE
   const prefix = alert.subject === 'cluster' ? '' : `${alert.subjectName}: `;
   const message = `${prefix}${formatMessage(notification)}`;
   const firing = state === 'firing';
-  const next = firing ? formatStep(cause?.next[0] ?? alert.finding.remedy) : undefined;
+  const next = firing ? formatFirstStep(notification) : undefined;
   return {
     at: notification.at,
     level: pickLogLevel(notification),
@@ -89,6 +89,7 @@ function toAlertEntry(notification: AlertNotification, node: string): DaemonLogE
       severity,
       state,
       occasion,
+      clusterId: notification.clusterId ?? null,
       member: alert.subjectName,
       memberId: notification.memberId ?? null,
       endpoint: notification.endpoint ?? null,
@@ -121,6 +122,9 @@ function formatMessage(notification: AlertNotification): string {
 /** Adds "was:" if the finding is gone or cannot be measured now. */
 export const formatFiring = ({ alert, isFindingGone }: AlertNotification): string =>
   `${isFindingGone ? 'was: ' : ''}${alert.finding.text}`;
+
+export const formatFirstStep = ({ alert, cause }: AlertNotification): string =>
+  formatStep(cause?.next[0] ?? alert.finding.remedy);
 
 function pickLogLevel({ state, severity }: AlertNotification): LogLevel {
   if (state === 'resolved') return 'info';

@@ -1,10 +1,12 @@
 import * as z from 'zod';
+import type { GroupedAlert } from '../../model/alerts/alert-groups.ts';
 import type { AlertNotification } from '../../model/alerts/notification.ts';
 import { formatStep } from '../../model/core/step.ts';
 import { formatCause } from '../../model/view/cause.ts';
 import { capitalize } from '../../util/strings.ts';
 import { formatIsoTime } from '../../util/time.ts';
-import { formatFiring } from '../log/daemon-log.ts';
+import { formatFirstStep } from '../log/daemon-log.ts';
+import { toRoutingLabels } from '../state/alert-labels.ts';
 import { sumDeliveries } from '../state/daemon-state.ts';
 import { type AlertOutput, createDelivery, getDeliveryLimits, type OutputContext } from './delivery.ts';
 import type { AlertMessage } from './queue.ts';
@@ -62,6 +64,8 @@ type SentAlert = {
   readonly endsAt?: string;
 };
 
+type FiringMessage = AlertMessage<SentAlert> & Pick<GroupedAlert, 'current'>;
+
 /** Sends alerts when they change, and periodically while they fire, because Alertmanager expires them otherwise. */
 export function openAlertmanager(config: AlertmanagerConfig, context: OutputContext): AlertOutput {
   checkReceiver('alertmanager', config);
@@ -78,45 +82,47 @@ export function openAlertmanager(config: AlertmanagerConfig, context: OutputCont
         postToReceiver(config, url, { body: formatBody(alerts, resendMs) }, `etcdoc/${context.version}`, signal),
     });
   });
-  /** The last message for each firing alert, by alert key. Resolving an alert requires its original labels. */
-  const sent = new Map<string, AlertMessage<SentAlert>>();
+  /** The last message for each firing alert, by its labels. */
+  let sent = new Map<string, FiringMessage>();
 
-  function toFiring(notification: AlertNotification, previous?: AlertMessage<SentAlert>): AlertMessage<SentAlert> {
-    const { node } = context;
-    const labels = previous
-      ? { ...previous.content.labels, severity: extraLabels.severity ?? notification.severity }
-      : buildAlertLabels(notification, { node, clusterId: context.getState().view?.clusterId }, extraLabels);
-    const startsAt = formatIsoTime(notification.alert.raisedAt);
-    const content = { labels, annotations: buildAnnotations(notification, node), startsAt };
-    return { key: JSON.stringify(labels), state: 'firing', occasion: 'repeated', content };
+  function toFiring(alert: GroupedAlert): FiringMessage {
+    const { first, current } = alert;
+    const labels = buildAlertLabels(alert, context.node, extraLabels);
+    const annotations = buildAnnotations(current, context.node);
+    // With the earlier time of the finding, Alertmanager would skip `group_wait`, in which the daemons' alerts merge.
+    const content = { labels, annotations, startsAt: formatIsoTime(first.at) };
+    const key = JSON.stringify(labels);
+    return { key, state: 'firing', occasion: sent.has(key) ? 'repeated' : 'raised', content, current };
   }
 
-  function toMessages(notification: AlertNotification): readonly AlertMessage<SentAlert>[] {
-    const { alert, state, occasion } = notification;
-    const previous = sent.get(alert.key);
-    if (state === 'resolved') {
-      sent.delete(alert.key);
-      return [toResolved(previous ?? toFiring(notification), alert.clearedAt ?? notification.at)];
-    }
-    const message = toFiring(notification, previous);
-    sent.set(alert.key, message);
-    if (previous === undefined || previous.key === message.key) return [{ ...message, occasion }];
-    // A new severity changes the labels, which makes it a different alert.
-    return [toResolved(previous, notification.at), { ...message, occasion: 'raised' }];
+  /**
+   * Alertmanager keeps the annotations that arrive last. The daemon on a member's host knows the most about that
+   * member, so it repeats its own with every sample.
+   */
+  function hasNews({ key, current }: FiringMessage): boolean {
+    const before = sent.get(key);
+    if (before === undefined || before.current.cause?.cause !== current.cause?.cause) return true;
+    if (current.cause?.hasLocalReason) return true;
+    const { localId } = context.getState();
+    return localId !== undefined && (current.cause?.subject ?? current.memberId) === localId;
   }
 
   function deliver(messages: readonly AlertMessage<SentAlert>[]): void {
     for (const delivery of deliveries) delivery.enqueue(messages);
   }
 
-  const enqueue = (notifications: readonly AlertNotification[]) => deliver(notifications.flatMap(toMessages));
+  function enqueue(): void {
+    // A primary alert goes first, so that it inhibits its symptoms from their start.
+    const alerts = context.getState().grouped.toSorted((a, b) => Number(a.isSymptom) - Number(b.isSymptom));
+    const firing = new Map(alerts.map(toFiring).map((message) => [message.key, message]));
+    const ended = [...sent.values()].filter(({ key }) => !firing.has(key));
+    deliver([...firing.values().filter(hasNews), ...ended.toReversed().map(toResolved)]);
+    sent = firing;
+  }
 
-  enqueue(context.getState().firing);
+  enqueue();
   const resendTimer = setInterval(() => {
-    const firing = new Set(context.getState().firing.map(({ alert }) => alert.key));
-    // If an alert vanished without a notification, another daemon has taken it over and will resolve it.
-    for (const key of sent.keys()) if (!firing.has(key)) sent.delete(key);
-    deliver([...sent.values()]);
+    deliver([...sent.values()].map((message) => ({ ...message, occasion: 'repeated' })));
   }, resendMs);
 
   return {
@@ -131,9 +137,9 @@ export function openAlertmanager(config: AlertmanagerConfig, context: OutputCont
   };
 }
 
-function toResolved(message: AlertMessage<SentAlert>, at: number): AlertMessage<SentAlert> {
+function toResolved(message: AlertMessage<SentAlert>): AlertMessage<SentAlert> {
   // Alertmanager refuses an alert that ends before it began.
-  const endsAt = formatIsoTime(Math.max(at, Date.parse(message.content.startsAt)));
+  const endsAt = formatIsoTime(Math.max(Date.now(), Date.parse(message.content.startsAt)));
   return { ...message, state: 'resolved', occasion: 'cleared', content: { ...message.content, endsAt } };
 }
 
@@ -155,20 +161,16 @@ export function toAlertName(check: string): string {
 }
 
 /**
- * Every daemon must produce the same labels, so that an alert keeps its identity when another daemon takes over. The
- * node and endpoint differ between daemons, so they are labels only if the cluster or member is unknown.
+ * Every daemon must produce the same labels, so that Alertmanager merges their alerts. The node and endpoint differ
+ * between daemons, so they are labels only if the cluster or member is unknown.
  */
-function buildAlertLabels(
-  { alert, severity, memberId, endpoint }: AlertNotification,
-  { node, clusterId }: { readonly node: string; readonly clusterId: string | undefined },
-  extraLabels: Labels,
-) {
+function buildAlertLabels(grouped: GroupedAlert, node: string, extraLabels: Labels) {
+  const { alert, clusterId, memberId, endpoint } = grouped.first;
   const isClusterAlert = alert.subject === 'cluster';
   const isIdentified = clusterId !== undefined && (isClusterAlert || memberId !== undefined);
   return omitEmpty({
     alertname: toAlertName(alert.check),
-    check: alert.check,
-    severity,
+    ...toRoutingLabels(grouped),
     member: isClusterAlert ? undefined : toSafeText(alert.subjectName),
     cluster: clusterId,
     node: isIdentified ? undefined : toSafeText(node),
@@ -180,11 +182,10 @@ function buildAlertLabels(
 function buildAnnotations(notification: AlertNotification, node: string) {
   const { alert, cause, endpoint, runbook } = notification;
   const { finding } = alert;
+  const symptom = summarizeAlert(notification, node);
   return omitEmpty({
-    summary: summarizeAlert(notification, node),
-    description: toSafeText(
-      [formatFiring(notification), cause && formatCause(cause), formatStep(finding.remedy)].filter(Boolean).join('. '),
-    ),
+    summary: cause ? toSafeText(formatCause(cause)) : symptom,
+    description: `${symptom}. ${toSafeText(formatFirstStep(notification))}`,
     cause: cause && toSafeText(`${cause.cause}: ${formatCause(cause)}`),
     next: cause?.next.map((step) => toSafeText(formatStep(step))).join('\n'),
     remedy: toSafeText(formatStep(finding.remedy)),

@@ -8,7 +8,7 @@ import { type AlertMessage, createMessageQueue } from './queue.ts';
 export type AlertOutput = {
   /** Its key under `serve:` in the config file, and its label in /metrics. */
   readonly id: string;
-  /** Adds notifications to a bounded queue. Never blocks or throws. */
+  /** Called after every sample. Adds to a bounded queue, and never blocks or throws. */
   readonly enqueue: (notifications: readonly AlertNotification[]) => void;
   readonly getCounts: () => DeliveryCounts;
   /** The error of the last attempt, or undefined if it succeeded. */
@@ -20,7 +20,7 @@ export type AlertOutput = {
 export type OutputContext = {
   readonly node: string;
   readonly version: string;
-  readonly getState: () => Pick<DaemonState, 'view' | 'firing'>;
+  readonly getState: () => Pick<DaemonState, 'grouped' | 'localId'>;
   /** NODE_NAME, POD_NAME, POD_NAMESPACE, POD_UID and the address of the Kubernetes API. */
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** The directory with the pod's token and CA. */

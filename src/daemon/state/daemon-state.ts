@@ -1,3 +1,4 @@
+import type { GroupedAlert } from '../../model/alerts/alert-groups.ts';
 import type { AlertNotification, Heartbeat } from '../../model/alerts/notification.ts';
 import type { Severity } from '../../model/core/severity.ts';
 import type { ClusterSample, ErrorKind } from '../../model/sample/sample.ts';
@@ -23,6 +24,8 @@ export type DaemonState = {
   readonly secondsSinceSample: () => number;
   /** Firing alerts, worst first, including those about the daemon itself. */
   readonly firing: readonly AlertNotification[];
+  /** The same alerts for Prometheus and Alertmanager, with one primary alert per problem. */
+  readonly grouped: readonly GroupedAlert[];
   /** Without the setting, undefined until the daemon listens. */
   readonly runbookPage?: RunbookPage | undefined;
   readonly totals: DaemonTotals;

@@ -52,7 +52,7 @@ const credentialsPart = 'tls_cert_file, tls_key_file, token_file';
 export const daemonSettings = {
   scope: {
     flag: '--scope <scope>',
-    help: 'local for one daemon per member, cluster for a single daemon (DEFAULT)',
+    help: "local on a member's host, which enables --boot-wait; cluster elsewhere (DEFAULT)",
     type: ['local', 'cluster'],
     default: 'local',
     reload: 'apply',
@@ -154,7 +154,7 @@ export const daemonSettings = {
   },
   peers: {
     flag: '--peers <name>',
-    help: 'DNS name of all daemon hosts, so that only one reports cluster alerts even without a member list',
+    help: "DNS name of the members' hosts, which can then read /member even without a member list",
     type: 'hostName',
     reload: 'apply',
   },

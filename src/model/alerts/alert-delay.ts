@@ -1,4 +1,5 @@
 import type { Check } from '../checks/check.ts';
+import { getCheckGroup } from '../checks/check-group.ts';
 import type { Severity } from '../core/severity.ts';
 import { listUnexplained } from '../view/cause.ts';
 import type { Facts } from '../view/facts.ts';
@@ -9,9 +10,12 @@ import type { ClusterView } from '../view/view.ts';
 export type AlertDelay = 'none' | 'outlast-window';
 
 /**
- * How long a finding stays pending before it fires. On an idle cluster, two slow observations raise a percentile for a
- * whole window, so only a longer warning rests on new data. Critical findings skip that wait.
+ * A brief stall raises a percentile, a rate or a mean for a whole window. Only a longer warning rests on new data, and
+ * so does not start after its fault has ended. Most critical findings skip that wait.
  */
+export const outlastsWindow = (check: Check): boolean => getCheckGroup(check) === 'performance';
+
+/** How long a finding stays pending before it fires. */
 export function getPendingSeconds(
   check: Check,
   severity: Severity,
@@ -19,7 +23,8 @@ export function getPendingSeconds(
   delay: AlertDelay,
 ): number {
   const forSeconds = check.forSeconds ?? 0;
-  if (delay === 'none' || !check.outlastsWindow || severity === 'critical') return forSeconds;
+  if (delay === 'none' || !outlastsWindow(check)) return forSeconds;
+  if (severity === 'critical' && !check.outlastsFault) return forSeconds;
   return Math.max(forSeconds, windowSeconds + intervalSeconds);
 }
 

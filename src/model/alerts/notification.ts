@@ -15,6 +15,8 @@ export type AlertNotification = {
   readonly isFindingGone?: boolean | undefined;
   /** The current severity. `alert.severity` is the worst so far. */
   readonly severity: Severity;
+  /** Undefined without a member list. */
+  readonly clusterId?: string | undefined;
   /** Undefined if the subject is the cluster, an endpoint or a file. */
   readonly memberId?: string | undefined;
   /** The member's client endpoint. Undefined for cluster alerts. */

@@ -10,36 +10,26 @@ import type { AlertNotification, Heartbeat, QuietNotification } from './notifica
 
 /** Produces a notification for each alert change, and one every `repeatSeconds` while an alert fires. */
 type Notifier = {
-  /** `mono` is monotonic ms. `ownsAlert` selects the alerts that this daemon reports. */
-  update(view: ClusterView, mono: number, ownsAlert: AlertFilter): NotificationBatch;
+  /** `mono` is monotonic ms. */
+  update(view: ClusterView, mono: number): readonly AlertNotification[];
   /** Raises an alert about the daemon itself, which fires until the next `update`. */
-  raiseSelfAlert(alert: Alert, at: number, mono: number): NotificationBatch;
-  /** All firing alerts, worst first, including those reported by other daemons. */
+  raiseSelfAlert(alert: Alert, at: number, mono: number): readonly AlertNotification[];
+  /** All firing alerts, worst first. */
   readonly firing: readonly AlertNotification[];
   setRepeatSeconds(seconds: number): void;
-};
-
-export type NotificationBatch = {
-  /** Includes changes reported by other daemons. */
-  readonly changes: readonly AlertNotification[];
-  /** The changes and repeats that this daemon sends now. */
-  readonly reported: readonly AlertNotification[];
 };
 
 /** After more flaps than this, an alert resolves only once it has been gone for a (capped) repeat interval. */
 const maxFlaps = 3;
 const maxResolveDelaySeconds = 300;
 
-type AlertFilter = (alert: Alert) => boolean;
-
 type FiringAlert = {
   readonly notification: AlertNotification;
   /** The severity at the last change or report, used to detect escalation. */
   readonly severity: Severity;
-  /** Whether this daemon was responsible for the alert at the last sample. */
-  readonly isOwned: boolean;
-  readonly handedOverMono?: number | undefined;
-  readonly reportedMono?: number | undefined;
+  readonly reportedMono: number;
+  /** A notification has named a local reason. The log often shows one only after the alert has fired. */
+  readonly isExplained?: boolean | undefined;
   readonly goneMono?: number | undefined;
 };
 
@@ -49,78 +39,67 @@ export function createNotifier(repeatSeconds: number): Notifier {
   /** Resolved alerts that the view still lists, and that can fire again. */
   let ended = new Map<string, Alert>();
 
-  function updatePresent(alert: Alert, view: ClusterView, mono: number, isOwned: boolean): NotificationBatch {
+  function updatePresent(alert: Alert, view: ClusterView, mono: number): AlertNotification | [] {
     const before = firing.get(alert.key);
     const { severity } = alert.finding;
     const last = before && { ...before.notification.alert, severity: before.severity };
     const current = { ...alert, raisedAt: Math.min(alert.raisedAt, last?.raisedAt ?? alert.raisedAt) };
     const change = classifyAlertChange(last ?? ended.get(alert.key), { ...current, severity });
-    const takenOver = isOwned && before?.isOwned === false;
-    const repeated = isDue(mono, before?.reportedMono, repeatSeconds, view.intervalSeconds);
-    const reported = isOwned && (change !== undefined || takenOver || repeated);
-    const occasion = change ?? (before?.reportedMono === undefined ? 'raised' : 'repeated');
-    const unchanged = change === undefined && !reported ? before : undefined;
-    const notification = toFiring(view, current, unchanged?.notification.occasion ?? occasion);
-    firing.set(alert.key, {
-      notification,
-      severity: unchanged?.severity ?? severity,
-      isOwned,
-      handedOverMono: before?.isOwned && !isOwned ? mono : before?.handedOverMono,
-      reportedMono: reported ? mono : before?.reportedMono,
-    });
-    return toBatch(notification, change !== undefined, reported);
+    const isExplained = before?.isExplained || findCause(current, view.causes)?.hasLocalReason;
+    const hasNews = change !== undefined || isExplained !== before?.isExplained;
+    if (before && !hasNews && !isDue(mono, before.reportedMono, repeatSeconds, view.intervalSeconds)) {
+      const notification = toFiring(view, current, before.notification.occasion);
+      firing.set(alert.key, { ...before, notification, goneMono: undefined });
+      return [];
+    }
+    const notification = toFiring(view, current, change ?? 'repeated');
+    firing.set(alert.key, { notification, severity, isExplained, reportedMono: mono });
+    return notification;
   }
 
   /** Resolves an alert that has left the view or dropped to info. */
-  function updateMissing(key: string, before: FiringAlert, view: ClusterView, mono: number, ownsAlert: AlertFilter) {
-    const { notification, reportedMono, goneMono = mono } = before;
+  function updateMissing(key: string, before: FiringAlert, view: ClusterView, mono: number): AlertNotification | [] {
+    const { notification, goneMono = mono } = before;
     const delayMs = Math.min(repeatSeconds, maxResolveDelaySeconds) * 1000;
     if (notification.alert.flaps > maxFlaps && mono - goneMono < delayMs) {
-      firing.set(key, { ...before, goneMono });
-      return emptyBatch;
+      firing.set(key, { ...before, notification: { ...notification, isFindingGone: true }, goneMono });
+      return [];
     }
     const alert = toResolvedAlert(view, notification.alert);
     firing.delete(key);
     ended.set(key, alert);
-    const resolved: AlertNotification = { ...notification, at: view.at, state: 'resolved', occasion: 'cleared', alert };
-    // The daemon that took over might never have seen the alert. A duplicate resolution is better than none.
-    const justHandedOver = mono - (before.handedOverMono ?? Number.NEGATIVE_INFINITY) <= 2000 * view.intervalSeconds;
-    const isOwned = before.isOwned || justHandedOver || ownsAlert(alert);
-    return toBatch(resolved, true, isOwned && reportedMono !== undefined);
+    return { ...notification, at: view.at, state: 'resolved', occasion: 'cleared', alert };
   }
 
   return {
-    update(view, mono, ownsAlert) {
+    update(view, mono) {
       const present = view.alerts.filter(
         (alert) =>
           alert.clearedAt === undefined &&
           alert.finding.severity !== 'info' &&
           !nonAlertingChecks.includes(alert.check) &&
-          (firing.has(alert.key) || !isInGracePeriod(alert, view)),
+          (firing.has(alert.key) || (hasFinding(alert, view) && !isInGracePeriod(alert, view))),
       );
       const keys = new Set(present.map(({ key }) => key));
       const missing = [...firing].filter(([key]) => !keys.has(key));
-      const batches = [
-        ...missing.map(([key, before]) => updateMissing(key, before, view, mono, ownsAlert)),
-        ...present.map((alert) => updatePresent(alert, view, mono, ownsAlert(alert))),
+      const notifications = [
+        ...missing.flatMap(([key, before]) => updateMissing(key, before, view, mono)),
+        ...present.flatMap((alert) => updatePresent(alert, view, mono)),
       ];
       const listed = new Set(view.alerts.map(({ key }) => key));
       ended = new Map([...ended].filter(([key]) => listed.has(key)));
-      return {
-        changes: batches.flatMap(({ changes }) => changes),
-        reported: batches.flatMap(({ reported }) => reported),
-      };
+      return notifications;
     },
     raiseSelfAlert(alert, at, mono) {
       const before = firing.get(alert.key);
-      if (before && mono - (before.reportedMono ?? mono) < repeatSeconds * 1000) return emptyBatch;
+      if (before && mono - before.reportedMono < repeatSeconds * 1000) return [];
       const { severity } = alert.finding;
       const occasion = before ? 'repeated' : 'raised';
       const notification: AlertNotification = { kind: 'alert', at, state: 'firing', occasion, alert, severity };
       // Insert it first, so that its resolution is reported before the others.
       firing.delete(alert.key);
-      firing = new Map([[alert.key, { notification, severity, isOwned: true, reportedMono: mono }], ...firing]);
-      return { changes: before ? [] : [notification], reported: [notification] };
+      firing = new Map([[alert.key, { notification, severity, reportedMono: mono }], ...firing]);
+      return [notification];
     },
     get firing() {
       return [...firing.values()]
@@ -133,12 +112,6 @@ export function createNotifier(repeatSeconds: number): Notifier {
   };
 }
 
-const emptyBatch: NotificationBatch = { changes: [], reported: [] };
-
-function toBatch(notification: AlertNotification, isChange: boolean, isReported: boolean): NotificationBatch {
-  return { changes: isChange ? [notification] : [], reported: isReported ? [notification] : [] };
-}
-
 function toFiring(view: ClusterView, alert: Alert, occasion: AlertNotification['occasion']): AlertNotification {
   return {
     kind: 'alert',
@@ -148,6 +121,7 @@ function toFiring(view: ClusterView, alert: Alert, occasion: AlertNotification['
     alert,
     isFindingGone: !hasFinding(alert, view),
     severity: alert.finding.severity,
+    clusterId: view.clusterId,
     memberId: alert.finding.subjectType === 'member' ? alert.subject : undefined,
     endpoint: findEndpoint(view, alert),
     cause: findCause(alert, view.causes),
@@ -182,13 +156,13 @@ export function createHeartbeatClock(everySeconds: number) {
   };
 }
 
-/** Returns a function that reports each alert of a quiet check once, if this daemon is responsible for it. */
-export function createQuietNotifier(): (view: ClusterView, ownsAlert: AlertFilter) => readonly QuietNotification[] {
+/** Returns a function that reports each alert of a quiet check once. */
+export function createQuietNotifier(): (view: ClusterView) => readonly QuietNotification[] {
   let sent: readonly Alert[] = [];
-  return ({ at, alerts }, ownsAlert) => {
+  return ({ at, alerts }) => {
     const isSent = ({ key, raisedAt }: Alert) => sent.some((old) => old.key === key && old.raisedAt === raisedAt);
     const quiet = alerts.filter(({ check }) => nonAlertingChecks.includes(check));
-    const unsent = quiet.filter((alert) => alert.clearedAt === undefined && !isSent(alert) && ownsAlert(alert));
+    const unsent = quiet.filter((alert) => alert.clearedAt === undefined && !isSent(alert));
     sent = [...quiet.filter(isSent), ...unsent];
     return unsent.map((alert) => ({ kind: 'quiet', at, alert }));
   };

@@ -13,7 +13,7 @@ import { type Cause, type CauseId, listUnexplained } from '../view/cause.ts';
 import type { Finding } from '../view/finding.ts';
 import { getCurrentState } from '../view/members/member-state.ts';
 import { compareNames } from '../view/members/members.ts';
-import { findPlannedReboot, isRebooting, measureRebootSeconds } from '../view/nodes/reboots.ts';
+import { findPlannedStop, isRebooting, measureRebootSeconds } from '../view/nodes/reboots.ts';
 import { assessService } from '../view/service.ts';
 import type { ClusterView } from '../view/view.ts';
 import {
@@ -100,7 +100,7 @@ function inhibit(finding: Finding, context: CauseContext, disturbances: readonly
 function isCausedByReboot({ check, subject, severity }: Finding, tags: readonly CheckTag[], context: CauseContext) {
   const { view } = context;
   return view.members.some((member) => {
-    const steps = isRebooting(context, member) ? findPlannedReboot(view, member) : undefined;
+    const steps = isRebooting(context, member) ? findPlannedStop(view, member) : undefined;
     if (steps === undefined || check === 'planned-reboot') return false;
     if (subject === member.id || (check === 'quorum-margin' && severity !== 'critical')) return true;
     return steps.wasLeader && tags.includes('election') && measureRebootSeconds(view, steps) <= timings.failoverSeconds;
@@ -185,6 +185,8 @@ function toCause(
     subjectName: about?.label ?? 'cluster',
     confidence,
     title: cause.title,
+    hasLocalReason: cause.hasLocalReason,
+    publicText: cause.publicText,
     headline,
     brief,
     effect: effect !== undefined && canStateEffect(context, definition) ? effect : undefined,

@@ -14,6 +14,8 @@ import type { MemberView } from '../view/view.ts';
 export type CauseDefinition = ProblemTraits & {
   readonly id: CauseId;
   readonly title: string;
+  /** The first step in fixed wording, if the remedy of the check that points to the cause does not fit. */
+  readonly alertRemedy?: string | undefined;
   /** The causes that this one can look like, or whose findings it accounts for. */
   readonly outranks?: readonly CauseId[] | undefined;
   /** The ids of the log patterns whose reason this cause names more exactly. It absorbs their warnings. */
@@ -24,8 +26,6 @@ export type CauseDefinition = ProblemTraits & {
   readonly pastState?: string | undefined;
   /** The cause describes something that is over. */
   readonly isPast?: true;
-  /** The data that `find` reads, for the generated documentation. */
-  readonly inputs: string;
   /** At severity info, the screen shows the cause as a note. */
   readonly isNote?: true;
   /** Another field of the status line already shows the cause. */
@@ -47,6 +47,8 @@ export type PossibleCause = {
   /** Defaults to the worst severity of the findings that it explains. */
   readonly severity?: Severity | undefined;
   readonly title?: string | undefined;
+  readonly hasLocalReason?: boolean | undefined;
+  readonly publicText?: Cause['publicText'];
   readonly headline: string;
   readonly brief?: string | undefined;
   /** Shown only while `assessService` says that reads and writes work, unless `hasOutageEffect` is set. */

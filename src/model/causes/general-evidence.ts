@@ -33,17 +33,20 @@ export function addGeneralEvidence(context: CauseContext, cause: PossibleCause):
   if (host === undefined) return differences.length === 0 ? cause : { ...cause, evidence };
   if (!cause.cpuSymptom) return { ...cause, evidence: [...evidence, describeSaturation(host)] };
   const brief = `The host CPU of ${joinLabels(saturated)} is saturated`;
+  const title = 'saturated host CPU';
+  const steps = shortageSteps['busy-host'](host);
   return {
     ...cause,
     confidence: 'low',
-    title: 'saturated host CPU',
+    title,
+    publicText: { title, step: steps[0] },
     headline: `${brief}, which possibly causes the ${cause.cpuSymptom}.`,
     brief,
     effect: 'Reads and writes work, but can be slow.',
     against: undefined,
     evidence: [describeSaturation(host), ...evidence],
     steps: [
-      ...shortageSteps['busy-host'](host),
+      ...steps,
       // The other steps are for a guess that only applies if the problem persists with idle CPU time.
       ...cause.steps.map(detail),
     ],

@@ -20,6 +20,8 @@ type ExitDetails = {
 export type ExitAdvice = {
   /** The reason in a few words. The logged text is used if there is none. */
   readonly reason?: ((details: ExitDetails) => string | undefined) | undefined;
+  /** The subject is only the name of a flag, so pages without a token can show it. */
+  readonly isSubjectPublic?: true | undefined;
   /** The background, for reports that have room for it. */
   readonly meaning?: string | undefined;
   /** The fix comes first. */
@@ -51,6 +53,7 @@ const adviseInspect = (meaning: string, reason?: string): ExitAdvice => ({
 const exitAdvice = {
   'unknown-flag': {
     reason: ({ subject }) => subject && `unknown flag ${subject}`,
+    isSubjectPublic: true,
     meaning:
       'This release does not start with that flag. 3.6 removed the v2 API and proxy flags, and 3.7 removed every --experimental-... flag.',
     faultEffect: 'exit',

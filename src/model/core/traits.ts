@@ -12,6 +12,11 @@ export type ProblemTraits = {
   readonly reportsDowntime?: true | undefined;
 };
 
+/** The kinds of alerts that cause each other, worst first. In an `outage`, all writes fail. */
+export const acuteGroups = ['outage', 'availability', 'performance'] as const;
+
+export type AcuteGroup = (typeof acuteGroups)[number];
+
 /** What a finding means for clients. A `delay` reaches all of them only if the leader or a majority has it. */
 export type ClientImpact = 'failure' | 'delay';
 

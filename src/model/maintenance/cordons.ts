@@ -5,7 +5,7 @@ import type { Facts } from '../view/facts.ts';
 import { hasIssue, isUnavailable } from '../view/members/member-state.ts';
 import {
   findOpenMaintenance,
-  findPlannedReboot,
+  findPlannedStop,
   listCordonedVoters,
   listPastReboots,
   measureRebootSeconds,
@@ -28,7 +28,7 @@ export function estimateMaxDowntime(facts: Facts): number {
 /** The members that are down for a reboot and not overdue, whether or not the cluster can spare them. */
 export const listPlannedAbsences = (facts: Facts): readonly MemberView[] =>
   facts.members.filter((member) => {
-    const reboot = findPlannedReboot(facts, member);
+    const reboot = findPlannedStop(facts, member);
     return reboot !== undefined && measureRebootSeconds(facts, reboot) <= estimateMaxDowntime(facts);
   });
 

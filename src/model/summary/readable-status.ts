@@ -3,7 +3,7 @@ import { findCauseDefinition, formatCauseTitle } from '../causes/causes.ts';
 import { findMaxReading } from '../causes/evidence.ts';
 import { findCheck } from '../checks/custom-thresholds.ts';
 import { areMembersKnown, isUnobservable } from '../sample/access.ts';
-import { isRebooting } from '../view/nodes/reboots.ts';
+import { describePlannedStop, isRebooting } from '../view/nodes/reboots.ts';
 import { hasOnlyLearners, isQuorumUnobservable } from '../view/quorum.ts';
 import { shortenViewNames } from '../view/short-names.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
@@ -51,7 +51,7 @@ function describeMissingMembers(view: ClusterView): string[] {
 
 function describeAbsence(view: ClusterView, member: MemberView): string {
   if (isUnobservable(member.sample)) return 'unknown';
-  if (isRebooting(view, member)) return 'rebooting';
+  if (isRebooting(view, member)) return describePlannedStop(view, member);
   const { kind } = member.state;
   if (kind === 'hung') return 'not responding';
   if (kind === 'down' && member.sample.statusError?.code !== 'port-closed') return 'unreachable';

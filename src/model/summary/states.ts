@@ -10,7 +10,7 @@ import { areAlarmsHidden, areMembersKnown, isReconnecting, isUnobservable, seesL
 import { findDenialReason } from '../sample/connection-errors.ts';
 import { listUnexplained } from '../view/cause.ts';
 import { lacksCertificates, noEtcdSteps, noEtcdText, partialViewText } from '../view/failed-discovery.ts';
-import { isRebooting } from '../view/nodes/reboots.ts';
+import { describePlannedStop, isRebooting } from '../view/nodes/reboots.ts';
 import {
   describeUnqueriedVoters,
   getBestCaseMargin,
@@ -292,7 +292,7 @@ function describeServiceAndTolerance(view: ClusterView): string {
 /** "cp-3 is rebooting." */
 function describeMissingVoters(view: ClusterView): string {
   const clauses = listMissingVoters(view).map((member) => {
-    if (isRebooting(view, member)) return `${member.label} is rebooting`;
+    if (isRebooting(view, member)) return `${member.label} is ${describePlannedStop(view, member)}`;
     // Either the member or the leader may be at fault.
     if (seesLeader(member.sample) === false && view.leader.name)
       return `${member.label} has lost contact with the leader ${view.leader.name}`;

@@ -49,7 +49,7 @@ export function addPastEntries(past: Past, entries: EntryStore, tick: TimelineTi
 
 function addGroup(group: PastGroup, past: Past, entries: EntryStore, tick: TimelineTick): void {
   const { episodes, outages, elections } = group;
-  const isPlanned = episodes.length === 1 && episodes.every(({ wasCordoned }) => wasCordoned) && !findOutage(group);
+  const isPlanned = episodes.length === 1 && episodes.every(({ wasPlanned }) => wasPlanned) && !findOutage(group);
   const isIncident = episodes.length + outages.length > 0 || elections.some(({ isFailover }) => isFailover);
   const unplannedKind = isIncident ? 'incident' : 'note';
   const kind = isPlanned ? 'maintenance' : unplannedKind;

@@ -93,7 +93,8 @@ function hasContinued(moment: Moment, id: string, { metric }: Measurement, { end
     );
   if (member === undefined) return false;
   if (query.kind === 'gauge') return true;
-  const seconds = (moment.at - endedAt) / 1000 - settleSeconds;
+  // A relayed page can be a whole interval old.
+  const seconds = (moment.at - endedAt) / 1000 - settleSeconds - (member.metrics?.relay?.everySeconds ?? 0);
   if (seconds <= 0 || query.kind === 'roundTrip') return false;
   const context = { moment, member, pageSpan: () => getPageSpan(moment, id, seconds) };
   return isBreached(withLevel(evaluateQuery(query, context), levels).level);

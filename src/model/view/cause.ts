@@ -98,6 +98,10 @@ export type Cause = {
   readonly confidence: Confidence;
   /** Replaces the title of the definition if the headline blames something else. */
   readonly title?: string | undefined;
+  /** A more exact title and first step for pages without a token. They must not quote a key, a path or a log. */
+  readonly publicText?: { readonly title: string; readonly step: Step | undefined } | undefined;
+  /** This host's log or files give the reason. */
+  readonly hasLocalReason?: boolean | undefined;
   /** One sentence that names the member: "cp-3 has a slow disk." */
   readonly headline: string;
   /** The headline without its details, for narrow screens. */

@@ -47,6 +47,7 @@ import { deriveControlPlane } from './nodes/control-plane.ts';
 import { isFailingOnLiveHost } from './nodes/failed-boot.ts';
 import { addPhase } from './nodes/node-phase.ts';
 import { findNodeShortfall } from './nodes/node-return.ts';
+import { findLockedStop } from './nodes/planned-stop.ts';
 import { derivePastView } from './past.ts';
 import { deriveQuorum } from './quorum.ts';
 import { type MemberReadings, type ReadingOptions, readMemberMetrics } from './readings.ts';
@@ -209,6 +210,7 @@ function deriveMemberView(evidence: MemberEvidence, state: MemberState, leader: 
     lastOutcome: episodes.findLast(({ kind, end }) => kind !== 'cut-off' && end !== undefined)?.outcome,
     mayHaveDiverged: moment.memberChanges(member.id, 'divergence').at(-1)?.value === 'suspected',
     shortfall: findNodeShortfall(moment, member),
+    lockedStop: findLockedStop(moment, member.id),
     failsOnLiveHost: isFailingOnLiveHost(moment, member, state),
     isDiskUnverified: !(indirect?.hasStoredEntry || hasStoredEntry(moment, member.id)),
     indirect,

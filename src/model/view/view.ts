@@ -35,6 +35,7 @@ import type { Starvation } from './members/starvation.ts';
 import type { ControlPlaneView } from './nodes/control-plane.ts';
 import type { NodeSteps } from './nodes/node-phase.ts';
 import type { NodeShortfall } from './nodes/node-return.ts';
+import type { PlannedStop } from './nodes/planned-stop.ts';
 import type { PastView } from './past.ts';
 import type { TimelineEntry } from './timeline-entry.ts';
 import type { WritesView } from './writes-view.ts';
@@ -236,6 +237,8 @@ export type MemberView = {
   readonly lastOutcome?: RestartOutcome | undefined;
   /** Set while etcd is running, but the rest of its node is not. */
   readonly shortfall?: NodeShortfall | undefined;
+  /** Set while the member is down and holds the maintenance lock. */
+  readonly lockedStop?: PlannedStop | undefined;
   /** The member went down for a maintenance, but its host is up and a reboot does not explain its state. */
   readonly failsOnLiveHost?: boolean | undefined;
   /** Whether the member has not been seen storing an entry recently. */

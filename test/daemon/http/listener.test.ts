@@ -22,9 +22,10 @@ afterEach(() => rmSync(directory, { recursive: true }));
 
 const captureFailure = async (options: Partial<ListenerOptions>) => {
   const given = { listen: { host: '127.0.0.1', port: 0 }, version: '9.9.9', ...options };
-  const error = await openListener(given, makeDaemonState(), { memberPage: () => undefined }).catch(
-    (failure) => failure,
-  );
+  const error = await openListener(given, makeDaemonState(), {
+    memberPage: () => undefined,
+    isMemberHost: () => false,
+  }).catch((failure) => failure);
   expect(error).toBeInstanceOf(UsageError);
   return (error as Error).message;
 };
@@ -56,6 +57,7 @@ test('closing ends idle connections', async () => {
     makeDaemonState(makeHealthyView()),
     {
       memberPage: () => undefined,
+      isMemberHost: () => false,
     },
   );
   const { port } = listener.address;
@@ -68,6 +70,7 @@ test('closing ends idle connections', async () => {
   await eventually(() => idle.closed && silent.closed, { label: 'both are closed' });
   const again = await openListener({ listen: { host: '127.0.0.1', port }, version: '1' }, makeDaemonState(), {
     memberPage: () => undefined,
+    isMemberHost: () => false,
   });
   await again.close();
 });

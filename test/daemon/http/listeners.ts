@@ -7,14 +7,19 @@ export async function openTestListener(
   daemonState: DaemonState,
   {
     memberPage = () => undefined,
+    isMemberHost = () => false,
     ...options
-  }: Partial<ListenerOptions> & { memberPage?: () => string | undefined } = {},
+  }: Partial<ListenerOptions> & {
+    memberPage?: () => string | undefined;
+    isMemberHost?: (address: string) => boolean;
+  } = {},
 ): Promise<HttpListener & { url: string; port: number }> {
   const listener = await openListener(
     { listen: { host: '127.0.0.1', port: 0 }, version: '9.9.9', ...options },
     daemonState,
     {
       memberPage,
+      isMemberHost,
     },
   );
   onTestFinished(async () => void (await listener.close(0)));

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { makeDaemonState, zeroTotals } from '../../../lab/samples/daemon-states.ts';
+import { makeDaemonState } from '../../../lab/samples/daemon-states.ts';
 import { makeHealthyView, makeTroubledView } from '../../../lab/samples/views.ts';
 import { daemonPages } from '../../../src/daemon/http/pages.ts';
 import { openTestListener } from './listeners.ts';
@@ -33,6 +33,8 @@ describe('/health', () => {
       check: 'wal-fsync-p99',
       metric: 'walFsyncP99',
       message: expect.stringMatching(/WAL fsync p99/),
+      value: expect.closeTo(0.064, 2),
+      threshold: 0.01,
       severity: 'warning',
       member: 'b\x1b[2Jb',
       since: '2026-11-21T14:00:02.000Z',
@@ -95,30 +97,6 @@ describe('the probes', () => {
     expect((await get(`${url}/livez`)).status).toBe(200);
     daemonState.secondsSinceSample = () => 76;
     expect((await get(`${url}/livez`)).status).toBe(503);
-  });
-
-  test('liveness exposes only the id of the local member', async () => {
-    const fetchMemberPage = async (localId: string | undefined) => {
-      const { url } = await openTestListener(makeDaemonState(makeHealthyView(), { localId }));
-      const { status, headers } = await fetch(`${url}/livez`);
-      expect(status).toBe(200);
-      return headers.get('etcdoc-member');
-    };
-    expect(await fetchMemberPage('8e9e05c52164694d')).toBe('8e9e05c52164694d');
-    expect(await fetchMemberPage(undefined)).toBeNull();
-    expect(await fetchMemberPage('a\r\nX-Evil: 1')).toBeNull();
-  });
-
-  test('liveness reports blocked logging, so that another daemon takes over alerts', async () => {
-    const silent = async (linesStuckSeconds: number) => {
-      const { url } = await openTestListener(
-        makeDaemonState(makeHealthyView(), { totals: { ...zeroTotals, linesStuckSeconds } }),
-      );
-      const { status, headers } = await fetch(`${url}/livez`);
-      expect(status).toBe(200);
-      return headers.get('etcdoc-silent');
-    };
-    expect([await silent(0), await silent(9), await silent(11)]).toEqual([null, null, 'true']);
   });
 
   test('readiness requires a first sample, regardless of its content', async () => {

@@ -15,6 +15,7 @@ describe('an alert line', () => {
     expect(text.endsWith('}\n')).toBe(true);
     expect(text.trimEnd()).not.toContain('\n');
     expect(JSON.parse(text)).toEqual({
+      clusterId: '9c1f2b71d04ae3f5',
       time: '2026-11-21T14:02:11.000Z',
       level: 'error',
       msg: 'ETCD_ALERT',
@@ -96,7 +97,7 @@ describe('an alert line', () => {
       ...{ at, mono: 0, intervalSeconds: 15, members: [] },
       endpoints: [{ endpoint: 'https://127.0.0.1:2379', error }],
     });
-    const [notice] = notices.update(view, 0, () => true).reported;
+    const [notice] = notices.update(view, 0);
     expect(notice && JSON.parse(formatLogLine(toDaemonLogEntry(notice, 'n'), 'json'))).toMatchObject({
       ...{ check: 'endpoint-down', metric: 'endpoint-down', severity: 'critical', member: 'cluster', memberId: null },
       ...{ endpoint: 'https://127.0.0.1:2379', value: null, threshold: null, for: 0 },

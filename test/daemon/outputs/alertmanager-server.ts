@@ -35,6 +35,7 @@ export type AlertmanagerServer = {
 export async function startAlertmanager(
   webConfig?: string,
   fetchApi: typeof fetch = fetch,
+  inhibitRules: readonly object[] = [],
 ): Promise<AlertmanagerServer> {
   const program = 'prometheus-alertmanager';
   if (!(process.env.PATH ?? '').split(delimiter).some((folder) => existsSync(join(folder, program))))
@@ -43,7 +44,7 @@ export async function startAlertmanager(
   removeAtExit(directory);
   const forwarded: ForwardedAlert[] = [];
   const receiver = await startReceiver((alerts) => forwarded.push(...alerts));
-  writeFileSync(join(directory, 'config.yml'), buildConfig(receiver.url));
+  writeFileSync(join(directory, 'config.yml'), buildConfig(receiver.url, inhibitRules));
   if (webConfig !== undefined) writeFileSync(join(directory, 'web.yml'), webConfig);
   const port = await findFreePort();
   const url = `${webConfig === undefined ? 'http' : 'https'}://127.0.0.1:${port}`;
@@ -88,7 +89,8 @@ export async function startAlertmanager(
   return server;
 }
 
-const buildConfig = (receiver: string) => `
+const buildConfig = (receiver: string, inhibitRules: readonly object[]) => `
+inhibit_rules: ${JSON.stringify(inhibitRules)}
 route: { receiver: test, group_by: ['...'], group_wait: 0s, group_interval: 1s, repeat_interval: 1h }
 receivers:
   - name: test

@@ -51,17 +51,17 @@ describe('a real Alertmanager', () => {
     expect(shown.status.state).toBe('active');
     expect(shown.labels).toEqual({
       ...{ alertname: 'EtcdWalFsyncP99', check: 'wal-fsync-p99', severity: 'warning', member: 'cp-1' },
-      ...{ cluster: '9c1f2b71d04ae3f5', team: 'storage', namespace: 'monitoring' },
+      ...{ cluster: '9c1f2b71d04ae3f5', team: 'storage', namespace: 'monitoring', etcdoc_group: 'performance' },
     });
     expect(shown.annotations).toEqual({
-      summary: 'cp-1: WAL fsync p99 38 ms > 10 ms',
-      description: 'WAL fsync p99 38 ms > 10 ms. cp-1 has a slow disk. give etcd a faster disk',
+      summary: 'cp-1 has a slow disk',
+      description: 'cp-1: WAL fsync p99 38 ms > 10 ms. iostat -x 1',
       cause: 'slow-disk: cp-1 has a slow disk',
       next: 'iostat -x 1\nmove etcd to its own disk',
       ...{ remedy: 'give etcd a faster disk', value: '0.0382', threshold: '0.01', source: 'etcd FAQ' },
       ...{ node: 'node-a', endpoint: 'https://10.0.0.11:2379' },
     });
-    expect(Date.parse(shown.startsAt)).toBe(firing[0]?.alert.raisedAt);
+    expect(Date.parse(shown.startsAt)).toBe(firing[0]?.at);
     firing.length = 0;
     output.enqueue([makeNotification({ occasion: 'cleared' })]);
     await waitForNoAlert('EtcdWalFsyncP99');
@@ -77,7 +77,7 @@ describe('a real Alertmanager', () => {
     const [one, two] = ['node-a', 'node-b'].map((node) => open({}, makeOutputContext({ node }, daemonState)));
     await eventually(() => (one?.getCounts().sent ?? 0) > 1 && (two?.getCounts().sent ?? 0) > 1, longWait);
     const shown = await waitForSingleAlert('EtcdQuorumLost');
-    expect(Object.keys(shown.labels).sort()).toEqual(['alertname', 'check', 'cluster', 'severity']);
+    expect(Object.keys(shown.labels).sort()).toEqual(['alertname', 'check', 'cluster', 'etcdoc_group', 'severity']);
   });
 
   test('receives an unchanged alert again after a restart', async () => {
@@ -92,20 +92,18 @@ describe('a real Alertmanager', () => {
     await waitForSingleAlert('EtcdNoLeader');
   });
 
-  test('replaces an alert when its severity changes', async () => {
+  test('keeps a warning that becomes critical, and adds a critical alert', async () => {
     const firing = [makeNotification({ check: 'quota-used', severity: 'warning' })];
     const output = open(
       {},
       makeOutputContext({}, () => firing),
     );
-    await waitForSingleAlert('EtcdQuotaUsed');
+    const { labels } = await waitForSingleAlert('EtcdQuotaUsed');
     firing[0] = makeNotification({ check: 'quota-used', severity: 'critical', occasion: 'worse' });
     output.enqueue(firing);
-    const worse = await eventually(async () => {
-      const [only, other] = await server.active('EtcdQuotaUsed');
-      return only?.labels.severity === 'critical' && other === undefined && only;
-    }, longWait);
-    expect(worse.labels.member).toBe('cp-1');
+    await eventually(async () => (await server.active('EtcdQuotaUsed')).length === 2, longWait);
+    const active = (await server.active('EtcdQuotaUsed')).map((alert) => alert.labels);
+    expect(active).toEqual(expect.arrayContaining([labels, { ...labels, severity: 'critical' }]));
   });
 
   test('keeps an alert while an output is reopened', async () => {
@@ -128,17 +126,9 @@ describe('a real Alertmanager', () => {
       {},
       makeOutputContext({}, () => [makeNotification({ check: 'fd-usage' })]),
     );
-    let firing = [makeNotification({ check: 'slow-apply' })];
-    open(
-      {},
-      makeOutputContext({}, () => firing),
-    );
     await waitForSingleAlert('EtcdFdUsage');
-    await waitForSingleAlert('EtcdSlowApply');
     await killed.close(0);
-    firing = [];
     await waitForNoAlert('EtcdFdUsage');
-    await waitForNoAlert('EtcdSlowApply');
   });
 });
 
@@ -158,15 +148,13 @@ test('a real Alertmanager with TLS and a password gets every alert while another
   try {
     const down = 'http://127.0.0.1:1';
     const urls = [down, guarded.url];
-    const output = open({ urls, ca_file, username: 'etcdoc', password_file });
-    output.enqueue([makeNotification({ check: 'clock-skew' })]);
+    const context = makeOutputContext({}, () => [makeNotification({ check: 'clock-skew' })]);
+    const output = open({ urls, ca_file, username: 'etcdoc', password_file }, context);
     await eventually(async () => (await guarded.active('EtcdClockSkew')).length === 1, longWait);
     expect(output.problem()).toContain('127.0.0.1:1: ');
-    const stranger = open({ urls: [guarded.url], ca_file });
-    stranger.enqueue([makeNotification({ check: 'clock-skew' })]);
+    const stranger = open({ urls: [guarded.url], ca_file }, context);
     await eventually(() => stranger.problem()?.includes('returned 401'), longWait);
-    const distrustful = open({ urls: [guarded.url] });
-    distrustful.enqueue([makeNotification({ check: 'clock-skew' })]);
+    const distrustful = open({ urls: [guarded.url] }, context);
     await eventually(() => /certificate/.test(distrustful.problem() ?? ''), longWait);
   } finally {
     await guarded.remove();

@@ -1,5 +1,5 @@
 import type { OutputContext } from '../../../src/daemon/outputs/delivery.ts';
-import type { DaemonState } from '../../../src/daemon/state/daemon-state.ts';
+import { createAlertGrouper } from '../../../src/model/alerts/alert-groups.ts';
 import type { AlertNotification } from '../../../src/model/alerts/notification.ts';
 import type { CheckId } from '../../../src/model/core/check-id.ts';
 import type { Severity } from '../../../src/model/core/severity.ts';
@@ -44,6 +44,7 @@ export function makeNotification(plan: NotificationPlan = {}): AlertNotification
   };
   return {
     ...{ kind: 'alert', at, state: isResolved ? 'resolved' : 'firing', occasion, alert, severity },
+    clusterId: '9c1f2b71d04ae3f5',
     // An explicit subject is not a member. It is the cluster, an endpoint or a file.
     ...{ isFindingGone: plan.findingGone, memberId: plan.subject === undefined ? subject : undefined },
     ...{ endpoint: plan.endpoint ?? 'https://10.0.0.11:2379', cause: plan.cause },
@@ -58,20 +59,17 @@ export const slowDiskCause: NonNullable<AlertNotification['cause']> = {
   ...{ headline: 'cp-1 has a slow disk.', why: ['p99 38 ms'], do: [], chart: 'fsync' },
 };
 
-/** Builds the context of an output: one node and a one-member cluster. By default, no alert is firing. */
+/** Builds the context of an output: one node. By default, no alert is firing. */
 export function makeOutputContext(
   changes: Partial<OutputContext> = {},
   firing: () => readonly AlertNotification[] = () => [],
 ): OutputContext {
-  const view = {
-    clusterId: '9c1f2b71d04ae3f5',
-    members: [{ id: '8e9e05c52164694d' }],
-  } as unknown as DaemonState['view'];
+  const groupAlerts = createAlertGrouper();
   return {
     node: 'node-a',
     version: '0.0.0',
     environment: {},
-    getState: () => ({ view, firing: firing() }),
+    getState: () => ({ localId: undefined, grouped: groupAlerts(firing(), performance.now()) }),
     ...changes,
   };
 }

@@ -8,6 +8,7 @@ import { eventually } from '../../../lab/wait.ts';
 import { parseConfig } from '../../../src/cli/options/parse-config.ts';
 import type { AlertOutput } from '../../../src/daemon/outputs/delivery.ts';
 import { type OutputsConfig, openOutputs, outputDefinitions } from '../../../src/daemon/outputs/outputs.ts';
+import type { AlertNotification } from '../../../src/model/alerts/notification.ts';
 import { UsageError } from '../../../src/text/errors.ts';
 import { measureCpuSeconds } from '../../cpu-time.ts';
 import { makeNotification, makeOutputContext } from './notifications.ts';
@@ -19,8 +20,8 @@ afterEach(async () => {
   await Promise.all(servers.splice(0).map(({ close }) => close()));
 });
 
-const open = (config: OutputsConfig) => {
-  outputs = openOutputs(config, makeOutputContext());
+const open = (config: OutputsConfig, firing?: () => readonly AlertNotification[]) => {
+  outputs = openOutputs(config, makeOutputContext({}, firing));
   return outputs;
 };
 
@@ -114,12 +115,12 @@ describe('receivers that misbehave', () => {
   test.each(kinds)('%s: nothing blocks or grows, and the other output gets everything', async (kind) => {
     const good = await startHostileHttp('empty');
     servers.push(good);
-    const [bad, fine] = open({
-      alertmanager: { urls: [await startReceiver(kind)], timeout_seconds: 0.3 },
-      webhook: { url: good.url },
-    });
+    let firing: readonly AlertNotification[] = [];
+    const alertmanager = { urls: [await startReceiver(kind)], timeout_seconds: 0.3 };
+    const [bad, fine] = open({ alertmanager, webhook: { url: good.url } }, () => firing);
     const seconds = measureCpuSeconds(() => {
-      for (let n = 0; n < 2_000; n += 1) bad?.enqueue([makeNotification({ subject: `${n}`, name: `member ${n}` })]);
+      firing = Array.from({ length: 2_000 }, (_, n) => makeNotification({ subject: `${n}`, name: `member ${n}` }));
+      bad?.enqueue(firing);
     });
     expect(seconds).toBeLessThan(5);
     const { dropped = 0, sent = 0, failed = 0 } = bad?.getCounts() ?? {};
@@ -144,8 +145,9 @@ describe('receivers that misbehave', () => {
       import { openOutputs } from '${new URL('src/daemon/outputs/outputs.ts', root)}';
       import { makeOutputContext, makeNotification } from '${new URL('test/daemon/outputs/notifications.ts', root)}';
       const url = '${silent.url}';
-      const outputs = openOutputs({ alertmanager: { urls: [url, url], timeout_seconds: 60 }, webhook: { url, timeout_seconds: 60 } }, makeOutputContext());
-      for (const output of outputs) output.enqueue([makeNotification()]);
+      let firing = [];
+      const outputs = openOutputs({ alertmanager: { urls: [url, url], timeout_seconds: 60 }, webhook: { url, timeout_seconds: 60 } }, makeOutputContext({}, () => firing));
+      for (const output of outputs) output.enqueue((firing = [makeNotification()]));
       process.stdin.resume().on('end', async () => {
         await Promise.all(outputs.map((output) => output.close(50)));
         console.log(JSON.stringify(outputs.map((output) => output.getCounts())));

@@ -13,10 +13,10 @@ function startDaemon(options: Partial<MonitorOptions> = {}) {
   const monitor = createMonitor({ windowSeconds: 60, ...options });
   const notices = createNotifier(300);
   /** Adds a sample. Active alerts are listed as "check subject", and reported notices as "occasion check subject". */
-  const poll = (seconds: number, members: Members = {}, plan: Partial<SamplePlan> & { isOurs?: boolean } = {}) => {
+  const poll = (seconds: number, members: Members = {}, plan: Partial<SamplePlan> = {}) => {
     const sample = sampleCluster(seconds, members, plan);
     const view = monitor.push(sample);
-    const { reported } = notices.update(view, sample.mono, () => plan.isOurs ?? true);
+    const reported = notices.update(view, sample.mono);
     return {
       view,
       active: view.alerts.flatMap((alert) => (alert.clearedAt ? [] : `${alert.check} ${alert.subjectName}`)),
@@ -65,12 +65,6 @@ describe('an alert does not resolve', () => {
   });
 });
 
-test('a daemon does not resolve an alert that it never reported', () => {
-  const poll = startDaemon();
-  expect(poll(0, full, { isOurs: false }).active).not.toEqual([]);
-  expect(poll(60)).toMatchObject({ active: [], reported: [] });
-});
-
 describe('an alert is raised', () => {
   test('for a second member with the same problem', () => {
     const poll = startDaemon();
@@ -83,12 +77,6 @@ describe('an alert is raised', () => {
     const isRaised = (seconds: number, wallOff: number) =>
       monitor.push(sampleCluster(seconds, full, { wallOff })).alerts.some(({ check }) => check === 'alarm-nospace');
     expect([isRaised(500, -500), isRaised(0, 20), isRaised(10, 20)]).toEqual([false, false, true]);
-  });
-
-  test('by a daemon that takes over, even if it has reported the alert before', () => {
-    const poll = startDaemon();
-    const reports = [true, false, true, true].map((isOurs, index) => poll(index * 2, full, { isOurs }).reported);
-    expect(reports).toEqual([['raised alarm-nospace cluster'], [], ['repeated alarm-nospace cluster'], []]);
   });
 
   test('as worsened when it turns critical again after repeating as a warning', () => {
@@ -137,13 +125,6 @@ test('a resolution is reported while another member is down', () => {
   expect(poll(2, { b: 'down' }).reported).toEqual(['cleared alarm-nospace cluster']);
 });
 
-test('a resolution is reported by a daemon that handed the alert over in the previous sample', () => {
-  const poll = startDaemon();
-  poll(0, full);
-  poll(2, full, { isOurs: false });
-  expect(poll(4, {}, { isOurs: false }).reported).toEqual(['cleared alarm-nospace cluster']);
-});
-
 test('a resolution is not attributed to another resolved alert', () => {
   const poll = startDaemon();
   poll(0, { ...full, b: 'down' });
@@ -154,17 +135,16 @@ test('a resolution is not attributed to another resolved alert', () => {
   ]);
 });
 
-test('a planned reboot is logged once, by the daemon that reports it', () => {
+test('a planned reboot is logged once', () => {
   const monitor = createMonitor({ windowSeconds: 60 });
-  const [ours, theirs] = [createQuietNotifier(), createQuietNotifier()];
+  const notify = createQuietNotifier();
   const samples = simulateReboots(20, {
     b: { cordoned: 2, down: 4, back: 8, uncordoned: 10 },
     c: { cordoned: 12, down: 14 },
   });
   const logged = samples.flatMap((sample) => {
     const view = monitor.push(sample);
-    expect(theirs(view, () => false)).toEqual([]);
-    return ours(view, () => true).map(({ at, alert }) => [(at - startTimeMs) / 1000, alert.check, alert.subjectName]);
+    return notify(view).map(({ at, alert }) => [(at - startTimeMs) / 1000, alert.check, alert.subjectName]);
   });
   expect(logged).toEqual([
     [4, 'planned-reboot', 'b'],

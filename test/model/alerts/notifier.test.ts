@@ -6,23 +6,18 @@ import { createMonitor } from '../../../src/model/monitor.ts';
 import type { Alert } from '../../../src/model/view/finding.ts';
 
 type Scene = Readonly<Record<string, MemberPlan | 'down' | 'hung' | 'gone'>>;
-const acceptAll = () => true;
 
 /** Watches a cluster as the daemon does, by default with a sample every 15 seconds. */
 function startWatching(repeatSeconds = 300, interval = 15) {
   const monitor = createMonitor({ windowSeconds: 60 });
   const notices = createNotifier(repeatSeconds);
   let seconds = -interval;
-  const step = (
-    scene: Scene = {},
-    shouldReport: (alert: Alert) => boolean = acceptAll,
-    plan: Partial<SamplePlan> = {},
-  ) => {
+  const step = (scene: Scene = {}, plan: Partial<SamplePlan> = {}) => {
     seconds += interval;
     const sample = sampleCluster(seconds, scene, { interval, ...plan });
-    return notices.update(monitor.push(sample), sample.mono, shouldReport);
+    return notices.update(monitor.push(sample), sample.mono);
   };
-  return { notices, step, reported: (...of: Parameters<typeof step>) => step(...of).reported.map(formatNotification) };
+  return { notices, step, reported: (...of: Parameters<typeof step>) => step(...of).map(formatNotification) };
 }
 
 const formatNotification = ({ occasion, state, severity, alert }: AlertNotification) =>
@@ -47,7 +42,7 @@ describe('alert notifications', () => {
     const { step } = startWatching(300, 5);
     step();
     const notifications = [step({ c: 'down' }), step({ c: 'down' }), step({ c: 'down' }), step({ c: 'down' })];
-    const down = notifications.flatMap(({ reported }) => reported).find(({ alert }) => alert.check === 'member-down');
+    const down = notifications.flat().find(({ alert }) => alert.check === 'member-down');
     expect(down).toMatchObject({
       occasion: 'raised',
       memberId: down?.alert.subject,
@@ -55,10 +50,19 @@ describe('alert notifications', () => {
       cause: { cause: 'member-down', severity: 'critical' },
     });
     expect(down?.alert.raisedAt).toBeLessThan(down?.at ?? 0);
-    const margin = notifications
-      .flatMap(({ reported }) => reported)
-      .find(({ alert }) => alert.check === 'quorum-margin');
+    const margin = notifications.flat().find(({ alert }) => alert.check === 'quorum-margin');
     expect(margin).toMatchObject({ alert: { subject: 'cluster' }, memberId: undefined });
+  });
+
+  test('are repeated once when the local log shows the reason', () => {
+    const [monitor, notifier] = [createMonitor({ windowSeconds: 60 }), createNotifier(300)];
+    const occasions = [0, 15, 30, 45, 60, 75, 90].flatMap((seconds) => {
+      const view = monitor.push(sampleCluster(seconds, seconds > 0 ? { c: 'down' } : {}, { interval: 15 }));
+      const causes = view.causes.map((cause) => (seconds >= 60 ? { ...cause, hasLocalReason: true } : cause));
+      const alerts = notifier.update({ ...view, causes }, seconds * 1000);
+      return alerts.flatMap(({ alert, occasion }) => (alert.check === 'member-down' ? `${seconds} ${occasion}` : []));
+    });
+    expect(occasions).toEqual(['30 raised', '60 repeated']);
   });
 
   test('are not sent for a short restart', () => {
@@ -96,7 +100,7 @@ describe('alert notifications', () => {
     const restarted = {
       c: { page: makePage(15, { process_start_time_seconds: Date.UTC(2026, 10, 21, 14, 0, 5) / 1000 }) },
     };
-    expect(step(restarted)).toEqual({ changes: [], reported: [] });
+    expect(step(restarted)).toEqual([]);
     expect(notices.firing).toEqual([]);
   });
 
@@ -118,16 +122,19 @@ describe('alert notifications', () => {
     const full = { c: { status: { errors: ['memberID:1 alarm:NOSPACE'] } } } as const;
     reported(full);
     for (const wallOff of [0, 7200, 7200, -7200, -7200, 0])
-      expect(reported(full, acceptAll, { wallOff }).filter((line) => line.includes('alarm-nospace'))).toEqual([]);
+      expect(reported(full, { wallOff }).filter((line) => line.includes('alarm-nospace'))).toEqual([]);
   });
 
   test('fire and resolve by elapsed time, regardless of the wall clock', () => {
     const { reported } = startWatching(300, 2);
     const lagging = { c: { status: { raftIndex: -1000n } } };
     const lag = (scene: Scene, wallOff: number) =>
-      reported({ ...scene, a: { clock: { offsetSeconds: -wallOff, errorSeconds: 0.5 } } }, acceptAll, {
-        wallOff,
-      }).filter((line) => line.includes('follower-lag'));
+      reported(
+        { ...scene, a: { clock: { offsetSeconds: -wallOff, errorSeconds: 0.5 } } },
+        {
+          wallOff,
+        },
+      ).filter((line) => line.includes('follower-lag'));
     lag({}, 0);
     // The condition must hold for five seconds. A one-hour jump of the wall clock, in either direction, has no effect.
     const raised = [0, 3600, 3600, -3600, -3600].map((wallOff) => lag(lagging, wallOff).length);
@@ -156,7 +163,7 @@ describe('alert notifications', () => {
     const { step } = startWatching(300, 15);
     const full = { c: { status: { errors: ['memberID:1 alarm:NOSPACE'] } } } as const;
     const occasions = (scene: Scene) =>
-      step(scene).changes.flatMap(({ occasion, alert }) => (alert.check === 'alarm-nospace' ? [occasion] : []));
+      step(scene).flatMap(({ occasion, alert }) => (alert.check === 'alarm-nospace' ? [occasion] : []));
     expect([...occasions({}), ...occasions(full), ...occasions({}), ...occasions(full), ...occasions({})]).toEqual([
       'raised',
       'cleared',
@@ -183,43 +190,6 @@ describe('alert notifications', () => {
   });
 });
 
-describe('several daemons', () => {
-  const full = { c: { status: { errors: ['memberID:1 alarm:NOSPACE'] } } } as const;
-  const rejectAll = () => false;
-  const nospace = (lines: readonly string[]) => lines.filter((line) => line.includes('alarm-nospace'));
-
-  test('one that does not report an alert still tracks and counts it', () => {
-    const { step, notices } = startWatching();
-    const notifications = step(full, rejectAll);
-    expect(notifications.reported).toEqual([]);
-    expect(nospace(notifications.changes.map(formatNotification))).toEqual([
-      'raised firing critical alarm-nospace cluster',
-    ]);
-    expect(notices.firing.length).toBeGreaterThan(0);
-    expect(step({}, rejectAll).reported).toEqual([]);
-  });
-
-  test('one that takes over reports firing alerts once, and the other does not resolve them', () => {
-    const [old, young] = [startWatching(), startWatching()];
-    expect(nospace(old.reported(full))).toHaveLength(1);
-    expect(nospace(young.reported(full, rejectAll))).toEqual([]);
-    for (let sample = 0; sample < 4; sample += 1) {
-      expect(nospace(old.reported(full, rejectAll))).toEqual([]);
-      expect(nospace(young.reported(full))).toEqual(
-        sample === 0 ? ['raised firing critical alarm-nospace cluster'] : [],
-      );
-    }
-    expect(nospace(old.reported({}, rejectAll))).toEqual([]);
-    expect(nospace(young.reported({}))).toEqual(['cleared resolved critical alarm-nospace cluster']);
-  });
-
-  test('both resolve an alert that ends during a takeover', () => {
-    const old = startWatching();
-    old.reported(full);
-    expect(nospace(old.reported({}, rejectAll))).toEqual(['cleared resolved critical alarm-nospace cluster']);
-  });
-});
-
 test("the daemon's alert about itself also repeats, and resolves on the next sample", () => {
   const notices = createNotifier(60);
   const finding = {
@@ -233,17 +203,15 @@ test("the daemon's alert about itself also repeats, and resolves on the next sam
     ...{ text: 'no sample', remedy: '', source: '' },
   };
   const alert: Alert = { ...finding, key: 'own', raisedAt: 0, flaps: 0, finding };
-  expect(notices.raiseSelfAlert(alert, 0, 0).reported.map(formatNotification)).toEqual([
-    'raised firing critical stale etcdoc',
-  ]);
-  expect(notices.raiseSelfAlert(alert, 30_000, 30_000).reported).toEqual([]);
-  expect(notices.raiseSelfAlert(alert, 60_000, 60_000).reported.map(formatNotification)).toEqual([
+  expect(notices.raiseSelfAlert(alert, 0, 0).map(formatNotification)).toEqual(['raised firing critical stale etcdoc']);
+  expect(notices.raiseSelfAlert(alert, 30_000, 30_000)).toEqual([]);
+  expect(notices.raiseSelfAlert(alert, 60_000, 60_000).map(formatNotification)).toEqual([
     'repeated firing critical stale etcdoc',
   ]);
   const monitor = createMonitor({ windowSeconds: 60 });
-  const next = (seconds: number) => notices.update(monitor.push(sampleCluster(seconds)), seconds * 1000, acceptAll);
-  expect(next(61).reported.map(formatNotification)).toEqual(['cleared resolved critical stale etcdoc']);
-  expect(next(62).reported).toEqual([]);
+  const next = (seconds: number) => notices.update(monitor.push(sampleCluster(seconds)), seconds * 1000);
+  expect(next(61).map(formatNotification)).toEqual(['cleared resolved critical stale etcdoc']);
+  expect(next(62)).toEqual([]);
 });
 
 test('sends a heartbeat on the first sample and then at its own interval', () => {

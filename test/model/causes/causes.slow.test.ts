@@ -85,9 +85,9 @@ describe('a healthy cluster has no cause above info', () => {
   });
 });
 
-test('every cause has a definition that lists its inputs', () => {
+test('every cause has a definition with a title', () => {
   expect(causeDefinitions.map(({ id }) => id).sort()).toEqual([...causeIds].sort());
-  for (const { title, inputs } of causeDefinitions) expect(title.length * inputs.length).toBeGreaterThan(0);
+  for (const { title } of causeDefinitions) expect(title.length).toBeGreaterThan(0);
   expect(checkIds.length).toBeGreaterThan(0);
 });
 

@@ -133,7 +133,7 @@ describe('an outage that is over', () => {
   test('sends no notification', () => {
     const notifier = createNotifier(3600);
     const { views } = open(quorumLoss, restarted, 120);
-    expect(views.flatMap((view) => notifier.update(view, view.at, () => true).changes)).toEqual([]);
+    expect(views.flatMap((view) => notifier.update(view, view.at))).toEqual([]);
   });
 
   test('is not part of the view of an earlier sample', () => {

@@ -22,7 +22,6 @@ export const clusterMismatch: CauseDefinition = {
   title: 'endpoint of another cluster',
   outranks: ['member-down', 'never-started', 'endpoints-unlisted'],
   explainsLog: ['cluster-mismatch'],
-  inputs: 'cluster id of every endpoint, and voters and revision of each cluster',
   find: (context) => {
     const others = findForeignClusters(context.view);
     const isCertain = isIntendedCluster(context.view, others);

@@ -7,7 +7,6 @@ export const duplicateName: CauseDefinition = {
   id: 'same-name',
   title: 'duplicate member name',
   states: ['notice'],
-  inputs: 'member list',
   find: (context) => {
     const support = getFindings(context, ['same-name']);
     const [finding] = support;

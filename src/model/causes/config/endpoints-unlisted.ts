@@ -22,7 +22,6 @@ export const endpointsUnlisted: CauseDefinition = {
   diagnostic: 'health',
   isTitleRedundant: true,
   lacksReason: true,
-  inputs: 'the given endpoints, their errors, and the member list',
   find: (context) => {
     const { view, moment } = context;
     const support = getFindings(context, ['unlisted-endpoint']);

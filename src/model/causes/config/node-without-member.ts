@@ -12,7 +12,6 @@ export const nodeWithoutMember: CauseDefinition = {
   title: 'node without a member',
   outranks: ['went-back'],
   states: ['unhealthy'],
-  inputs: 'member list; the leases and peer ports of the nodes with the etcd or control-plane role',
   find: (context) => {
     const support = getFindings(context, ['node-roles']);
     const nodes = support.length > 0 ? findLiveMemberlessNodes(context.view) : [];

@@ -7,7 +7,6 @@ export const proxySet: CauseDefinition = {
   id: 'proxy-set',
   title: 'proxy in the environment',
   states: ['notice'],
-  inputs: 'HTTPS_PROXY and NO_PROXY of the shell that started etcdoc, and the endpoints of reachable members',
   find: ({ commands: { proxied, exports }, view: { versions } }) => {
     if (proxied === undefined || exports === undefined) return [];
     const { variable, hosts } = proxied;

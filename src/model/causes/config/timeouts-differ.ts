@@ -19,9 +19,9 @@ const leaderLossChecks = ['no-leader', 'proposals-failed', 'slow-read-index', 'm
 export const timeoutsDiffer: CauseDefinition = {
   id: 'timeouts-differ',
   title: 'timeouts differ',
+  alertRemedy: 'Use the same --heartbeat-interval and --election-timeout on all members.',
   outranks: ['partition'],
   diagnostic: 'network',
-  inputs: "each member's flags and count of leader changes; the term",
   chart: 'round-trip',
   find: (context) => {
     const [flagFindings, losses] = [getFindings(context, ['election-timeout']), getFindings(context, ['leader-lost'])];

@@ -27,12 +27,11 @@ import { shortageSteps } from './shortage-steps.ts';
 export const busyHost: CauseDefinition = {
   id: 'busy-host',
   title: 'resource starvation',
+  alertRemedy: 'Run etcdoc check on the host of this member, which measures its disk and CPU.',
   isInferred: true,
   outranks: ['no-answer', 'slow-disk', 'slow-network'],
   pastState: 'responded slowly',
   hasOutageEffect: true,
-  inputs:
-    'cpuWaitSeconds, cpuThrottledPerSecond, majorFaultsPerSecond, hostCpuRatio, hostCpuStolenRatio and hostSwapPagesPerSecond of a slow member; for remote members, the response times of Status and /metrics',
   chart: 'slow-requests',
   find: (context) => {
     const starved = context.view.members.flatMap((member) => assessMember(context, member) ?? []);
@@ -147,12 +146,14 @@ function explainGroup(
   const successor = pickHealthySuccessor(context.view);
   const mainReasons = new Set(group.flatMap((entry) => entry.shortage.evidence.slice(0, 1)));
   const canMove = isLeader && timedOut.length === 0 && successor !== undefined && !members.includes(successor);
+  const steps = shortageSteps[shortage.kind](first.member);
   return {
     about: getSoleMember(members),
     confidence,
     // Capped at warning, so that the cause of the other member's outage ranks first.
     severity: isOtherDown ? 'warning' : getWorstSeverity([...support, ...consequences], 'warning'),
     ...formatHeadline(context, members, shortage),
+    publicText: { title: summary, step: steps[0] },
     effect: timedOut.length > 0 ? undefined : describeEffect(members, isLeader),
     holdsVoters: true,
     support,
@@ -165,10 +166,7 @@ function explainGroup(
     against: support.some(({ check }) => diskChecks.includes(check))
       ? 'not only the disk: fsync latency includes this wait'
       : undefined,
-    steps: [
-      ...shortageSteps[shortage.kind](first.member),
-      canMove && context.commands.moveLeader(successor, 'takes this host out of the write path'),
-    ],
+    steps: [...steps, canMove && context.commands.moveLeader(successor, 'takes this host out of the write path')],
   };
 }
 

@@ -6,7 +6,6 @@ import { formatWithSubject, getFindings, getSoleMember, listAffectedMembers } fr
 export const clockDrift: CauseDefinition = {
   id: 'clock-drift',
   title: 'clock drift',
-  inputs: 'clock-skew',
   find: (context) => {
     const support = getFindings(context, ['clock-skew']);
     const members = listAffectedMembers(context, support);

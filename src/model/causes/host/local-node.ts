@@ -12,7 +12,6 @@ export const localNodeFault: CauseDefinition = {
   outranks: ['certificate', 'restart-risk', 'partition'],
   hasOutageEffect: true,
   diagnostic: 'logs',
-  inputs: "this host's API server connection, files and logs",
   find: (context) => {
     const { moment, view } = context;
     const support = getFindings(context, ['local-node']);

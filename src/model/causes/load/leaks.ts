@@ -19,7 +19,6 @@ export const leaseLeak: CauseDefinition = {
   diagnostic: 'clients',
   states: ['notice'],
   isTitleRedundant: true,
-  inputs: 'the lease-leak finding, and LeaseGrant calls per member',
   find: (context) => {
     const { view, moment } = context;
     const support = getFindings(context, ['lease-leak']);
@@ -82,7 +81,6 @@ export const resourceLeak: CauseDefinition = {
   diagnostic: 'clients',
   states: ['notice'],
   isTitleRedundant: true,
-  inputs: 'the steady-growth finding',
   find: (context) => {
     const support = getFindings(context, ['steady-growth']);
     const leaks = listAffectedMembers(context, support).flatMap((member) =>

@@ -33,12 +33,11 @@ const busyCores = 1.5;
 export const overload: CauseDefinition = {
   id: 'overload',
   title: 'overload',
+  alertRemedy: 'Run etcdoc diagnose clients on an etcd node to find the expensive requests.',
   isInferred: true,
   outranks: ['leader-flapping', 'runaway-writer'],
   pastState: 'was overloaded',
   diagnostic: 'clients',
-  inputs:
-    'slowApplyPerSecond, clientSentBytesPerSecond, cpuCores and proposalsPending, while walFsyncP99 and peerRttP99 are normal',
   chart: 'slow-requests',
   find: (context) =>
     context.view.members.flatMap((member) => {
@@ -133,7 +132,6 @@ export const expensiveCalls: CauseDefinition = {
   chart: 'cpu',
   diagnostic: 'clients',
   states: ['notice'],
-  inputs: 'the unusual-cpu finding',
   find: (context) =>
     context.view.members.flatMap((member) => {
       const support = getFindings(context, ['unusual-cpu'], member.id);

@@ -12,7 +12,6 @@ export const requestsRefused: CauseDefinition = {
   title: 'requests rejected',
   diagnostic: 'clients',
   states: ['notice'],
-  inputs: 'the requests-refused finding, whether authentication is enabled, and the compacted revision',
   find: (context) => {
     const support = getFindings(context, ['requests-refused']);
     const found = support.length === 0 ? [] : findRejectedCalls(context.view, context.moment);

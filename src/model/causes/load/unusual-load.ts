@@ -45,7 +45,6 @@ export const writeBurst: CauseDefinition = {
   title: 'write burst',
   diagnostic: 'writers',
   isNote: true,
-  inputs: 'revisions per second now and before, walFsyncP99',
   find: (context) => (findRunawayRate(context.moment, context.alerts) ? [] : explainBurst(context, 'writes')),
 };
 
@@ -55,7 +54,6 @@ export const readBurst: CauseDefinition = {
   title: 'read burst',
   diagnostic: 'clients',
   isNote: true,
-  inputs: 'bytes sent to clients by all members, now and before, walFsyncP99',
   find: (context) => explainBurst(context, 'reads'),
 };
 
@@ -68,7 +66,6 @@ export const clientsGone: CauseDefinition = {
   id: 'clients-gone',
   title: 'clients gone',
   isNote: true,
-  inputs: 'revisions per second now and before, watchers, the leases-stale finding',
   find: (context) => {
     const [stale] = getFindings(context, ['leases-stale'], 'cluster');
     if (stale !== undefined) return explainStaleLeases(context, stale);
@@ -180,10 +177,10 @@ function hasLostAllWatchers({ view, moment }: CauseContext): boolean {
 export const runawayWriter: CauseDefinition = {
   id: 'runaway-writer',
   title: 'runaway writer',
+  alertRemedy: 'Run etcdoc diagnose writers on an etcd node to find the client.',
   isInferred: true,
   outranks: ['write-burst'],
   diagnostic: 'writers',
-  inputs: 'revisions per second now and before, putsPerSecond, dbGrowthBytesPerSecond',
   find: (context) => {
     const load = getFindings(context, ['write-load']);
     const support = [...load, ...getFindings(context, ['unusual-writes'])];

@@ -110,8 +110,11 @@ function applyReason(
   const process = main.symptoms ? listProcessFacts(context, cause.support) : [];
   return {
     ...cause,
-    ...(lead === undefined ? { confidence: 'high', headline, brief } : { headline: `${lead} ${headline}` }),
+    ...(lead === undefined
+      ? { confidence: 'high', headline, brief, publicText: reason.publicText }
+      : { headline: `${lead} ${headline}` }),
     ...kept,
+    hasLocalReason: true,
     evidence: [label + first, ...new Set(facts.filter((fact) => fact !== first)), ...process, ...evidence],
     steps: [...(main.steps ?? []), ...steps],
     against: undefined,

@@ -2,7 +2,7 @@ import { formatDuration, formatDurationRange, plural } from '../../../util/forma
 import { joinFirstFew } from '../../../util/strings.ts';
 import { describeProbe, getExitAdvice } from '../../commands/exit-advice.ts';
 import { listFaults } from '../../commands/fault-advice.ts';
-import type { Optional, Step } from '../../core/step.ts';
+import { isPresent, type Optional, type Step } from '../../core/step.ts';
 import { findOngoingLoop, type LoggedLoop } from '../../history/episodes/crash-loop.ts';
 import { hasExitError, type LoggedExit } from '../../sample/log-sample.ts';
 import type { SampleError } from '../../sample/sample.ts';
@@ -10,7 +10,7 @@ import type { MemberView } from '../../view/view.ts';
 import type { CauseContext } from '../cause-definition.ts';
 import { suggestOomCheck } from '../host/exhaustion.ts';
 import { adviseReplacement } from '../members/join-steps.ts';
-import { type LocalEvidence, listLocalErrors, toLocalHost } from './local-evidence.ts';
+import { type LocalEvidence, type LocalReason, listLocalErrors, toLocalHost } from './local-evidence.ts';
 
 /** The exits that etcd's log explains, or that keep happening. */
 export const listExits = (context: CauseContext): readonly LocalEvidence[] => describeExits(context, false);
@@ -86,10 +86,18 @@ function explainError(exitContext: ExitContext): Explanation {
     reason: {
       state: exit.count > 1 || loop ? 'keeps exiting' : 'exited',
       text: prefersFault ? fault.brief : (reason?.(exit) ?? omitStructs(exit.text)),
+      publicText: prefersFault ? undefined : describePublicly(exit),
     },
     steps: fault ? steps.with(0, fault.remedy) : steps,
     fault: fault?.text,
   };
+}
+
+/** Without details, the advice has only its fixed wording. */
+function describePublicly({ kind, subject }: LoggedExit): LocalReason['publicText'] {
+  const { reason, steps, isSubjectPublic } = getExitAdvice(kind);
+  const details = isSubjectPublic ? { subject } : {};
+  return { title: reason?.(details) ?? 'etcd exits with an error', step: steps(details).find(isPresent) };
 }
 
 /** Go prints whole structs in the middle of an error, which push its cause out of the headline. */

@@ -2,6 +2,7 @@ import type { CommandTarget } from '../../commands/endpoint.ts';
 import { localHostLabel } from '../../commands/polled-targets.ts';
 import type { Optional, Step } from '../../core/step.ts';
 import type { SampleError } from '../../sample/sample.ts';
+import type { Cause } from '../../view/cause.ts';
 import type { Finding } from '../../view/finding.ts';
 import type { MemberView } from '../../view/view.ts';
 import type { CauseContext } from '../cause-definition.ts';
@@ -29,6 +30,7 @@ export type LocalReason = {
   /** The longest one that fits is shown. */
   readonly notes?: readonly string[] | undefined;
   readonly text: string;
+  readonly publicText?: Cause['publicText'];
 };
 
 /** Where to run commands. */

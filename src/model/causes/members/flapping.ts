@@ -16,7 +16,6 @@ export const memberFlapping: CauseDefinition = {
   title: 'member flapping',
   isPast: true,
   diagnostic: 'network',
-  inputs: 'the episodes of each member in the last minutes',
   find: (context) =>
     listAffectedMembers(context, getFindings(context, ['repeated-failure'])).flatMap((member) => {
       const series = findEpisodeSeries(context.moment, member.id);

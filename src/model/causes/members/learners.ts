@@ -16,7 +16,6 @@ export const learnerNotPromoted: CauseDefinition = {
   id: 'learner-not-promoted',
   title: 'learner not promoted',
   states: ['notice'],
-  inputs: 'raft index of the learner over time, and its start time',
   find: (context) => {
     const { moment, view, commands } = context;
     const leader = findLeader(view.members);
@@ -61,7 +60,6 @@ export const learnerStalled: CauseDefinition = {
   outranks: ['learner-not-promoted'],
   lacksReason: true,
   diagnostic: 'health',
-  inputs: 'raft index of the learner over time, raftIndexLag, etcd_network_active_peers',
   chart: 'behind',
   find: (context) =>
     context.view.members.flatMap((member) => {

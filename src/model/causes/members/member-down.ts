@@ -32,8 +32,6 @@ export const memberDown: CauseDefinition = {
   lacksReason: true,
   diagnostic: 'health',
   reportsDowntime: true,
-  inputs:
-    'Status and /metrics of each member, etcd_network_active_peers, etcd_network_disconnected_peers_total and etcd_network_peer_received_bytes_total of its peers, its node and lease, and the last readings of its host',
   find: (context) => [
     ...listDiagnosableMembers(context)
       .filter(({ state }) => state.kind === 'down' || state.kind === 'stopping')
@@ -138,13 +136,12 @@ const hasFrequentDisconnects = ({ moment }: CauseContext, { id, ageSeconds }: Me
 export const memberHung: CauseDefinition = {
   id: 'member-hung',
   title: 'member hung',
+  alertRemedy: "Check the member's process state, its disk and the network. Do not stop another voter.",
   outranks: ['slow-disk'],
   diagnostic: 'health',
   lacksReason: true,
   isNote: true,
   reportsDowntime: true,
-  inputs:
-    'Status timeouts of each member, etcd_network_active_peers of its peers, its lease, its applied index, and its process if it is local',
   find: (context) =>
     listDiagnosableMembers(context).flatMap((member) => {
       if (isUnresponsive(member)) return explainHungMember(context, member);

@@ -32,11 +32,11 @@ import { classifyConnectFailure } from './witnesses.ts';
 export const memberStarting: CauseDefinition = {
   id: 'member-starting',
   title: 'waiting for peers',
+  alertRemedy: "Check the member's peer network and the peer certificates. Do not stop another voter.",
   outranks: ['no-answer'],
   lacksReason: true,
   hasOutageEffect: true,
   diagnostic: 'logs',
-  inputs: 'the peer port, client port and metrics of an unresponsive member, etcd_network_active_peers of its peers',
   find: (context) => {
     const { view } = context;
     if (view.endpoints.length === 0 && view.members.every((member) => !isStarting(member, 'waiting-for-peers')))

@@ -21,7 +21,6 @@ export const neverStarted: CauseDefinition = {
   id: 'never-started',
   lacksReason: true,
   title: 'member never started',
-  inputs: 'member list',
   find: (context) =>
     getFindings(context, ['member-unstarted']).flatMap((finding) => {
       const member = context.view.members.find(({ id }) => id === finding.subject);

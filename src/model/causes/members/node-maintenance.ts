@@ -13,19 +13,22 @@ import type { MemberView } from '../../view/view.ts';
 import type { CauseContext, CauseDefinition, PossibleCause } from '../cause-definition.ts';
 import { getFindings } from '../evidence.ts';
 
-/** A member went down while its node was cordoned, and is not overdue yet. */
+/** A member went down while its node was cordoned or it held the maintenance lock, and is not overdue yet. */
 export const plannedReboot: CauseDefinition = {
   id: 'planned-reboot',
   title: 'planned reboot',
   outranks: ['partition'],
-  inputs: 'Status of each member and its node',
   find: (context) =>
     context.view.members.flatMap((member): PossibleCause | [] => {
       const [finding] = getFindings(context, ['planned-reboot'], member.id);
       if (finding === undefined) return [];
+      const isCordoned = findPlannedReboot(context.view, member) !== undefined;
+      const announcement = isCordoned ? describeCordon(context, member) : finding.source;
+      const deadline = `an alert fires after ${formatDuration(finding.threshold ?? 0)}`;
       return {
         about: member,
         confidence: 'high',
+        title: isCordoned ? undefined : 'planned stop',
         headline: `${member.label} ${finding.text}.`,
         holdsVoters: true,
         support: [finding],
@@ -34,8 +37,9 @@ export const plannedReboot: CauseDefinition = {
             other.inhibitedBy === 'planned-reboot' ||
             (other.check === 'peer-disconnected' && other.severity === 'info'),
         ),
-        evidence: [describeCordon(context, member), `an alert fires after ${formatDuration(finding.threshold ?? 0)}`],
-        steps: ['Wait until it is back', adviseUncordon(context, member)],
+        // Without a cordon, the alert fires sooner if the host is up.
+        evidence: [announcement, isCordoned ? deadline : `${deadline} at the latest`],
+        steps: ['Wait until it is back', isCordoned && adviseUncordon(context, member)],
       };
     }),
 };
@@ -45,7 +49,6 @@ export const nodesCordoned: CauseDefinition = {
   id: 'nodes-cordoned',
   title: 'second node cordoned',
   outranks: ['planned-reboot'],
-  inputs: 'the nodes of the voters',
   find: (context) => {
     const support = getFindings(context, ['nodes-cordoned']);
     const conflict = support.length > 0 ? findCordonConflict(context.view) : undefined;

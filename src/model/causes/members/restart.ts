@@ -24,7 +24,6 @@ export const restart: CauseDefinition = {
   title: 'restart',
   isPast: true,
   diagnostic: 'logs',
-  inputs: 'process_start_time_seconds and counters of each member',
   find: (context) =>
     context.view.members.flatMap((member) => {
       const support = getFindings(context, ['member-restarted'], member.id);
@@ -119,7 +118,6 @@ export const restartRisk: CauseDefinition = {
   id: 'restart-risk',
   title: 'restart risk',
   hasOutageEffect: true,
-  inputs: "each member's settings, TLS files, addresses, data, mounts and supervisor",
   find: (context) => {
     const { view, commands } = context;
     const affected = getFindings(context, ['restart-risk']).flatMap((finding) => {

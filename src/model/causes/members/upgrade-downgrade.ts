@@ -15,7 +15,6 @@ export const upgradeInProgress: CauseDefinition = {
   isInferred: true,
   outranks: ['restart'],
   isNote: true,
-  inputs: 'version of each member, restarts',
   find: (context) => {
     const direction = inferVersionDirection(context.moment, context.view);
     if (direction === 'downgrade') return [];
@@ -38,7 +37,6 @@ export const downgradeInProgress: CauseDefinition = {
   title: 'downgrade in progress',
   outranks: ['restart'],
   isNote: true,
-  inputs: 'version of each member, restarts, downgradeInfo in the Status of each member',
   find: (context) => {
     const direction = inferVersionDirection(context.moment, context.view);
     const highest = context.view.versions.at(-1) ?? 'the newer version';

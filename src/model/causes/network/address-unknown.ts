@@ -18,7 +18,6 @@ export const addressUnknown: CauseDefinition = {
   diagnostic: 'health',
   states: ['notice'],
   isTitleRedundant: true,
-  inputs: 'client URLs in the member list, the member id behind each address, etcd_network_active_peers',
   find: (context) => {
     const support = getFindings(context, ['address-unknown']);
     const problem = support.length === 0 ? undefined : findAddressProblem(context.view.members);

@@ -31,7 +31,6 @@ export const clusterUnreachable: CauseDefinition = {
   lacksReason: true,
   diagnostic: 'health',
   reportsDowntime: true,
-  inputs: 'Status and /metrics of each member, and endpoint errors',
   find: (context) => {
     const { members } = context.view;
     const started = members.filter(({ role }) => role !== 'unstarted');

@@ -32,13 +32,12 @@ const partitionSeconds = 8;
 export const partition: CauseDefinition = {
   id: 'partition',
   title: 'partition',
+  alertRemedy: 'Check the peer port between the members in both directions.',
   isInferred: true,
   outranks: ['entries-not-stored'],
   lacksReason: true,
   states: ['no-leader'],
   diagnostic: 'network',
-  inputs:
-    'the leader that each member sees, peer connections (etcd_network_active_peers, link heartbeats), Status of the members',
   chart: 'round-trip',
   find: findPartitions,
 };

@@ -12,11 +12,11 @@ import { listWaitingEffects } from '../members/member-starting.ts';
 export const peerNameUnresolved: CauseDefinition = {
   id: 'peer-name-unresolved',
   title: 'peer name does not resolve',
+  alertRemedy: 'Check that the names in the peer URLs resolve on every member.',
   isInferred: true,
   outranks: ['member-starting'],
   explainsLog: ['name-not-resolved'],
   diagnostic: 'logs',
-  inputs: 'DNS lookups of peer URLs while a member lacks peers',
   find: (context) => {
     const { view, commands } = context;
     const failed = listUnresolvedNames(view);

@@ -29,7 +29,6 @@ export const slowNetwork: CauseDefinition = {
   isInferred: true,
   outranks: ['learner-stalled', 'leader-flapping'],
   diagnostic: 'network',
-  inputs: 'peer RTT of every pair of members, walFsyncP99; TCP retransmissions, response times and raft lag',
   chart: 'round-trip',
   find: (context) => {
     const lossy = context.view.members.filter(({ packetLoss }) => packetLoss !== undefined);

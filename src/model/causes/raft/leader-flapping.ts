@@ -20,7 +20,6 @@ export const leaderFlapping: CauseDefinition = {
   id: 'leader-flapping',
   title: 'leader flapping',
   diagnostic: 'network',
-  inputs: 'leader changes, heartbeat failures, restarts, outages, slow disks and slow links in the last 15 minutes',
   chart: 'round-trip',
   find: (context) => {
     const support = getFindings(context, ['leader-changes']).filter(({ severity }) => severity !== 'info');

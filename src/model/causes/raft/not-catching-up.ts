@@ -27,10 +27,10 @@ import { listMtuSteps } from './replication-stalled.ts';
 export const notCatchingUp: CauseDefinition = {
   id: 'not-catching-up',
   title: 'not catching up',
+  alertRemedy: 'Run etcdoc diagnose logs on the host of this member. Do not stop another voter.',
   outranks: ['member-hung', 'never-started'],
   chart: 'behind',
   diagnostic: 'logs',
-  inputs: 'the peer port of a member that serves no clients, and the bytes that its peers receive from it',
   find: (context) => {
     const { view, moment } = context;
     const leader = findLeader(view.members);
@@ -73,11 +73,11 @@ function explainDelay(context: CauseContext, member: MemberView, leader: MemberV
 export const snapshotFailing: CauseDefinition = {
   id: 'snapshot-failing',
   title: 'snapshot transfer fails',
+  alertRemedy: "Check the member's free disk space and the network from the leader. Its log has the error.",
   isInferred: true,
   outranks: ['not-catching-up', 'member-starting', 'learner-stalled'],
   chart: 'behind',
   diagnostic: 'logs',
-  inputs: "the leader's etcd_network_snapshot_send_failures for a member that is not caught up",
   find: (context) => {
     const leader = findLeader(context.view.members);
     const set = leader?.sample.metrics?.set;

@@ -22,7 +22,6 @@ export const notServing: CauseDefinition = {
   isTitleRedundant: true,
   pastState: 'kept its clients waiting',
   diagnostic: 'logs',
-  inputs: 'linearizableReadSeconds and applyLagSeconds',
   find: (context) => {
     const findings = getFindings(context, supportChecks).filter(({ severity }) => severity !== 'info');
     const groups = Map.groupBy(listAffectedMembers(context, findings), (member) => findSymptom(context, member));

@@ -28,7 +28,6 @@ export const quorumLost: CauseDefinition = {
   diagnostic: 'health',
   reportsDowntime: true,
   isInStatusLine: true,
-  inputs: 'Status of the voters',
   find: (context) => {
     const support = getFindings(context, ['quorum-lost']);
     const loss = support.length === 0 ? undefined : assessLoss(context);

@@ -31,7 +31,6 @@ export const replicationStalled: CauseDefinition = {
   pastState: 'was not replicating',
   diagnostic: 'disk',
   states: ['no-leader'],
-  inputs: 'standstillSeconds, bytes sent by the leader and received by the member, completed fsyncs',
   chart: 'behind',
   find: (context) => {
     const { responded, needed, unobservable } = countVoters(context.moment.sample);

@@ -20,9 +20,9 @@ const criticalSeconds = 7 * daySeconds;
 export const certificate: CauseDefinition = {
   id: 'certificate',
   title: 'certificate',
+  alertRemedy: 'Run etcdoc check on an etcd node to see which certificate is at fault.',
   outranks: ['peer-certificate', 'clients-gone'],
   hasOutageEffect: true,
-  inputs: 'serving certificates, certificate files, TLS errors of members and endpoints',
   find: (context) => {
     const symptoms = listCertificateSymptoms(context);
     return toList(explainTlsErrors(context) ?? explainExpiries(context)).map((cause) =>

@@ -33,7 +33,6 @@ export const peerCertificate: CauseDefinition = {
   ],
   hasOutageEffect: true,
   diagnostic: 'logs',
-  inputs: "each member's peer certificate and peer URLs",
   find: (context) => {
     const { view, moment, commands } = context;
     const support = getFindings(context, ['peer-certificate']);

@@ -9,10 +9,10 @@ import { getFindings, getSoleMember } from '../evidence.ts';
 export const dataDiffers: CauseDefinition = {
   id: 'data-differs',
   title: 'data inconsistency',
+  alertRemedy: 'Compare the data of all members with etcdoc diagnose hashkv.',
   hasOutageEffect: true,
   diagnostic: 'hashkv',
   states: ['unhealthy'],
-  inputs: 'alarms in Status.errors; revision and applied index of each member',
   find: (context) => {
     const support = getFindings(context, ['alarm-corrupt']);
     if (support.length === 0) return explainDivergence(context);

@@ -40,7 +40,6 @@ export const quotaExhausted: CauseDefinition = {
   outranks: ['quota-soon'],
   diagnostic: 'keyspace',
   isInStatusLine: true,
-  inputs: 'alarms in Status.errors, dbSizeBytes, quotaBytes, dbInUseBytes',
   chart: 'database',
   find: (context) => {
     const support = getFindings(context, ['alarm-nospace']);
@@ -109,7 +108,6 @@ export const quotaNearlyFull: CauseDefinition = {
   isInferred: true,
   outranks: ['quota-differs', 'runaway-writer', 'no-compaction', 'fragmentation'],
   diagnostic: 'keyspace',
-  inputs: 'quotaUsedRatio, secondsToQuota, dbInUseRatio',
   chart: 'database',
   find: (context) => {
     const support = getFindings(context, ['quota-used', 'growth-forecast']);
@@ -211,7 +209,6 @@ export const noCompaction: CauseDefinition = {
   title: 'no compaction',
   outranks: ['fragmentation'],
   diagnostic: 'logs',
-  inputs: 'secondsSinceCompaction, compacted revision, revision',
   chart: 'database',
   find: (context) => {
     const support = getFindings(context, ['compaction-stalled']);
@@ -242,7 +239,6 @@ export const fragmentation: CauseDefinition = {
   id: 'fragmentation',
   title: 'fragmentation',
   diagnostic: 'defrag-plan',
-  inputs: 'dbInUseRatio, dbInUseBytes, dbSizeBytes',
   chart: 'database',
   find: (context) => {
     const support = getFindings(context, ['fragmentation']);
@@ -310,8 +306,8 @@ function adviseWithVotersDown({ view, commands }: CauseContext, isUrgent: boolea
 export const quotaDiffers: CauseDefinition = {
   id: 'quota-differs',
   title: 'quotas differ',
+  alertRemedy: 'Set the same --quota-backend-bytes on all members.',
   chart: 'database',
-  inputs: 'quotaBytes and dbSizeBytes of all members',
   find: (context) => {
     const support = getFindings(context, ['member-differs']).filter(({ severity }) => severity !== 'info');
     return (support.length > 0 && explainSmallQuota(context, support)) || [];

@@ -14,12 +14,12 @@ import { describeReading, getFindings, getSoleMember, listAffectedMembers } from
 export const defragmentation: CauseDefinition = {
   id: 'defragmentation',
   title: 'defragmentation',
+  alertRemedy: 'Wait for the defragmentation to finish before you touch another member.',
   outranks: ['busy-host'],
   pastState: 'was being defragmented',
   hasOutageEffect: true,
   chart: 'database',
   isTitleRedundant: true,
-  inputs: 'defragInFlight',
   find: (context) => {
     const support = getFindings(context, ['defrag-in-flight']);
     const members = listAffectedMembers(context, support);

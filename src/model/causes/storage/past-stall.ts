@@ -17,7 +17,6 @@ export const recentStall: CauseDefinition = {
   chart: 'fsync',
   diagnostic: 'disk',
   states: ['notice'],
-  inputs: 'fsyncs above 2 s in the last 15 minutes, dated by the samples, the local log or the uptime',
   find: (context) => explainStalls(context, (ageSeconds) => ageSeconds <= lookBackSeconds),
 };
 
@@ -28,7 +27,6 @@ export const earlierStall: CauseDefinition = {
   isPast: true,
   chart: 'fsync',
   isNote: true,
-  inputs: 'older or undated fsyncs above 2 s, during the first two minutes of monitoring',
   find: (context) =>
     context.moment.historySeconds() < 120 ? explainStalls(context, (ageSeconds) => ageSeconds > lookBackSeconds) : [],
 };

@@ -22,7 +22,6 @@ export const dataRollback: CauseDefinition = {
   outranks: ['member-down'],
   states: ['unhealthy', 'notice'],
   isTitleRedundant: true,
-  inputs: 'revision, key count and voters, now and in earlier samples; the data of a local member that is down',
   find: (context) => {
     const support = getFindings(context, ['went-back']);
     const other = context.moment.sample.diagnostics?.otherHistory;

@@ -34,7 +34,6 @@ export const slowDisk: CauseDefinition = {
   outranks: ['slow-network', 'overload'],
   pastState: 'had high disk latency',
   diagnostic: 'disk',
-  inputs: 'walFsyncP99, backendCommitP99, peerRttP99 of all members',
   chart: 'fsync',
   find: (context) => {
     const slow = context.view.members.filter(({ id }) => getFindings(context, diskChecks, id).length > 0);

@@ -5,6 +5,7 @@ import { isNamedAfterNode, type MemberlessNode, maxScannedNodes } from '../../sa
 import type { Facts } from '../../view/facts.ts';
 import {
   findPlannedReboot,
+  findPlannedStop,
   formatRebootDowntime,
   formatRebootProgress,
   isDownUndrained,
@@ -27,23 +28,30 @@ export const plannedRebootCheck: Check = {
   title: 'planned reboot',
   unit: 'seconds',
   runbook: 'member-down',
-  inputs: 'Status of each member and its node',
+  inputs: 'Status of each member, its node and the maintenance lock',
   thresholdNote: 'seconds of downtime, learned unless set',
   levels: {},
   neverAlerts: true,
   omitsEvents: true,
   ...nodeCheckDefaults,
+  notApplicable: (members, facts) => (facts.lock ? undefined : nodeCheckDefaults.notApplicable?.(members, facts)),
   evaluateMember: (member, { thresholds }, facts) => {
-    const reboot = findPlannedReboot(facts, member);
-    if (reboot === undefined) return undefined;
-    const value = measureRebootSeconds(facts, reboot);
+    const stop = findPlannedStop(facts, member);
+    if (stop === undefined) return undefined;
+    const value = measureRebootSeconds(facts, stop);
     const threshold = thresholds.critical ?? thresholds.warning ?? estimateMaxDowntime(facts);
     if (value > threshold || findRebootBlocker(facts, member) !== undefined) return undefined;
+    const measurement = { severity: 'warning', value, threshold, unit: 'seconds' } as const;
+    const reboot = findPlannedReboot(facts, member);
+    if (reboot === undefined)
+      return {
+        ...measurement,
+        text: `holds the maintenance lock, and has been down ${formatRebootDowntime(facts, stop)}`,
+        remedy: 'Wait until it is back. Do not take another voter down.',
+        source: 'it took the maintenance lock before it went down',
+      };
     return {
-      severity: 'warning',
-      value,
-      threshold,
-      unit: 'seconds',
+      ...measurement,
       text: isDownUndrained(reboot)
         ? `has been down ${formatRebootDowntime(facts, reboot)}, and its node is not drained`
         : `is rebooting as planned, down ${formatRebootProgress(facts, reboot)}`,

@@ -4,6 +4,7 @@ import type { Moment } from '../../history/moment.ts';
 import { getPageSpan, getPageSpanBetween, rankIncreases, sumIncrease } from '../../history/page-span.ts';
 import { findLastStreak } from '../../history/streak.ts';
 import { type FailureCounter, failureCounters } from '../../metrics/failure-counters.ts';
+import { hasAlarm } from '../../sample/alarms.ts';
 import { sumSeries } from '../../sample/series-index.ts';
 import type { Facts } from '../../view/facts.ts';
 import type { MemberView } from '../../view/view.ts';
@@ -16,6 +17,7 @@ export const failuresRisingCheck: Check = {
   alertText: 'a failure counter of etcd is rising',
   alertRemedy: 'Run etcdoc check to see which counter it is, and etcdoc diagnose logs on that host.',
   runbook: 'errors-reported-by-etcd',
+  alertGroup: 'performance',
   tags: ['request', 'server-error'],
   diagnostic: 'logs',
   inputs:
@@ -32,7 +34,7 @@ export const failuresRisingCheck: Check = {
     const [first] = rising;
     if (first === undefined) return undefined;
     // Such failures are expected while a member is missing or an alarm is active.
-    const isExpected = facts.quorum.healthy < facts.quorum.voters || facts.alarms.length > 0;
+    const isExpected = facts.quorum.healthy < facts.quorum.voters || facts.alarms.length > 0 || first.beganInAlarm;
     return {
       severity: isExpected ? 'info' : 'warning',
       value: first.count,
@@ -73,5 +75,10 @@ function measureRise(counter: FailureCounter, { id }: MemberView, moment: Moment
   const peer = members.find((member) => member.id === name);
   if (peer && getSecondsSinceRestart(moment, peer.id) < moment.secondsSince(streak.from)) return undefined;
   const text = `${formatInteger(count)} ${noun} in ${formatDuration(Math.round(span.seconds))}`;
-  return { ...counter, count, text: name ? `${text} (${peer?.label ?? name})` : text };
+  return {
+    ...counter,
+    count,
+    beganInAlarm: hasAlarm(streak.from.sample),
+    text: name ? `${text} (${peer?.label ?? name})` : text,
+  };
 }

@@ -30,7 +30,6 @@ export const unusualWritesCheck: Check = {
   runbook: 'runaway-writer',
   diagnostic: 'writers',
   inputs: 'revisions per second now and before, etcd_debugging_mvcc_keys_total, etcd_mvcc_delete_total',
-  outlastsWindow: true,
   clearSeconds: 10,
   evaluate: (_, { moment, alerts = [] }) => {
     const rate = findRunawayRate(moment, alerts);

@@ -125,6 +125,7 @@ export const metricsUnavailableCheck: Check = {
   alertText: "the member's metrics cannot be read, so its disk is not monitored",
   alertRemedy: 'Run etcdoc on that host, or pass a reachable address with --metrics-urls.',
   runbook: 'etcdoc-cannot-see-the-cluster',
+  alertGroup: 'availability',
   inputs: '/metrics of each member',
   forSeconds: 10,
   evaluateMember: (member, { moment, localId }) => {

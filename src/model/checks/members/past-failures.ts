@@ -54,8 +54,8 @@ export const pastFailuresCheck: Check = {
 
 /** A planned reboot is not a failure, and neither is a period in which etcdoc itself was cut off. */
 function describeEndedAbsences(moment: Moment, id: string, steps: readonly NodeMaintenance[] = []): string | undefined {
-  const isPlanned = ({ wasCordoned, start: { at } }: Episode) =>
-    wasCordoned || steps.some((step) => step.memberId === id && at >= step.seenAt && at <= (step.uncordonedAt ?? at));
+  const isPlanned = ({ wasPlanned, start: { at } }: Episode) =>
+    wasPlanned || steps.some((step) => step.memberId === id && at >= step.seenAt && at <= (step.uncordonedAt ?? at));
   const episodes = listRecentEpisodes(moment, id, lookBackSeconds)
     .filter((episode) => episode.end !== undefined && !episode.wasOutOfSight && !isPlanned(episode))
     .filter((episode) => episode.outcome === 'restarted' || isLasting(episode, moment.at));

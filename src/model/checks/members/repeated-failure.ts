@@ -11,6 +11,7 @@ export const repeatedFailureCheck: Check = {
   alertText: 'the member keeps failing',
   alertRemedy: 'Run etcdoc check on the host of this member. Do not stop another voter.',
   runbook: 'member-down',
+  outlastsFault: true,
   diagnostic: 'logs',
   states: ['too-few-voters'],
   inputs: "each member's restarts and interruptions; the restart count and previous logs of a local member",

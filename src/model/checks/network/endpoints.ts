@@ -25,6 +25,7 @@ export const endpointDownCheck: Check = {
   alertText: 'etcdoc cannot reach etcd',
   alertRemedy: "Check that etcd runs. The daemon's log has the connection error.",
   runbook: 'etcdoc-cannot-see-the-cluster',
+  alertGroup: 'availability',
   diagnostic: 'health',
   states: ['unreachable'],
   inputs: 'the given or discovered endpoints, and all members',
@@ -70,6 +71,7 @@ export const staleCheck: Check = {
   alertText: 'there is no current data',
   alertRemedy: "Check the members and the network to them, then the daemon's CPU and memory limits.",
   runbook: 'etcdoc-cannot-see-the-cluster',
+  alertGroup: 'availability',
   states: ['unreachable'],
   inputs: 'responses of all members',
   evaluate: ({ freshness, members, kubernetes }, { moment }) => {

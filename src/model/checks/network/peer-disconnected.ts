@@ -31,6 +31,7 @@ export const peerDisconnectedCheck: Check = {
   alertText: 'a peer connection is down',
   unit: 'perSecond',
   runbook: 'peer-network',
+  alertGroup: 'availability',
   tags: ['absence'],
   diagnostic: 'network',
   chart: 'round-trip',

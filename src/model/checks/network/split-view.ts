@@ -18,6 +18,7 @@ export const splitViewCheck: Check = {
   alertText: 'the members disagree about the leader, the term or the member list',
   alertRemedy: 'Check the peer port between the members in both directions.',
   runbook: 'peer-network',
+  alertGroup: 'availability',
   tags: ['election'],
   diagnostic: 'health',
   inputs: 'leader and term in the Status of each member; etcd_network_known_peers (3.6)',

@@ -156,6 +156,7 @@ export const nothingCommittedCheck: Check = {
   alertText: 'proposals are pending, but nothing is committed',
   alertRemedy: 'Check the disks of the voters, and whether large packets reach their peer ports.',
   runbook: 'member-lagging',
+  alertGroup: 'outage',
   diagnostic: 'health',
   states: ['no-commits'],
   inputs: "the leader's etcd_server_proposals_pending and the commit index of all members, over three seconds",

@@ -24,6 +24,7 @@ export const leaderChangesCheck: Check = {
   alertText: 'the leader keeps changing',
   unit: 'count',
   runbook: 'leader-changes',
+  outlastsFault: true,
   tags: ['absence', 'slow-leader'],
   diagnostic: 'network',
   inputs: 'Status of the members; leaderChanges',
@@ -71,6 +72,7 @@ export const leaderLostCheck: Check = {
   alertText: 'the member keeps losing the leader',
   alertRemedy: 'Check its peer network and CPU, and compare its --election-timeout with that of the others.',
   runbook: 'leader-changes',
+  outlastsFault: true,
   diagnostic: 'network',
   inputs: 'leader changes counted by each member, the term and start times; Status if there are no metrics',
   evaluateMember: ({ leaderLosses: losses }) => {

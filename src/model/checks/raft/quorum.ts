@@ -21,6 +21,7 @@ export const quorumLostCheck: Check = {
   title: 'quorum lost',
   alertText: 'quorum is lost, so writes fail',
   runbook: 'no-quorum',
+  alertGroup: 'outage',
   diagnostic: 'health',
   states: ['no-quorum'],
   inputs: 'Status of the voters',

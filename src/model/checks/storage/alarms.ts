@@ -5,7 +5,7 @@ import { getAlarmName } from '../../sample/alarms.ts';
 import { compareVersions } from '../../sample/versions.ts';
 import type { Facts } from '../../view/facts.ts';
 import type { Alarm } from '../../view/view.ts';
-import { type Check, sharedRemedies } from '../check.ts';
+import { type Check, markUnmeasuredIfNoApi, sharedRemedies } from '../check.ts';
 
 type AlarmDefinition = ProblemTraits &
   Pick<Check, 'runbook' | 'alertText' | 'alertRemedy'> &
@@ -19,7 +19,8 @@ const createAlarmCheck = (
 ): Check => ({
   id,
   ...traits,
-  inputs: 'Status.errors',
+  inputs: "Status.errors, or else etcd's /health",
+  alertGroup: 'outage',
   evaluate: (facts) => {
     const raised = facts.alarms.filter((alarm) => alarm.type === type);
     if (raised.length === 0) return [];
@@ -28,10 +29,14 @@ const createAlarmCheck = (
     const text = `alarm ${names} ${raisedBy.length === 0 ? 'is active' : `raised by ${raisedBy.join(', ')}`}: ${effect(facts)}`;
     return { severity: 'critical', text, remedy, source };
   },
-  // Metrics expose only some alarms, so without Status an alarm can still be active.
-  isInconclusive: ({ members }) => members.every(({ sample }) => sample.status === undefined),
+  unmeasured: (facts) => (areAlarmsKnown(facts) ? [] : markUnmeasuredIfNoApi(facts)),
+  isInconclusive: (facts) => !areAlarmsKnown(facts),
   formatCleared: () => `${traits.title} is disarmed`,
 });
+
+/** Metrics expose only some alarms, so they cannot show that none is active. */
+const areAlarmsKnown = ({ members }: Facts): boolean =>
+  members.some(({ sample }) => sample.status !== undefined || sample.healthAlarms !== undefined);
 
 export const alarmNospaceCheck = createAlarmCheck('alarm-nospace', 'NOSPACE', {
   title: 'alarm NOSPACE',

@@ -53,6 +53,7 @@ export const fileSystemHungCheck: Check = {
   title: 'hung file system',
   alertText: "a file system with etcd's data or log is not responding",
   runbook: 'slow-disk',
+  alertGroup: 'availability',
   inputs: "etcdoc's own accesses to the local data directory, WAL and server log (limit: 2 s)",
   clearSeconds: 10,
   evaluate: (_, { moment }) =>

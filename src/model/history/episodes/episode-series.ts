@@ -45,8 +45,8 @@ function listSimilarEpisodes(moment: Moment, id: string): readonly Episode[] {
 
 /** Leaves out what a busy host or disk, a maintenance, etcdoc's own network or a restart accounts for. */
 function isUnexplained(moment: Moment, id: string, episode: Episode): boolean {
-  const { kind, start, end = moment, wasCordoned, wasOutOfSight } = episode;
-  if (kind === 'hung' || wasCordoned || wasOutOfSight) return false;
+  const { kind, start, end = moment, wasPlanned, wasOutOfSight } = episode;
+  if (kind === 'hung' || wasPlanned || wasOutOfSight) return false;
   if (!isLasting(episode, moment.at) || end.sampleNumber - start.sampleNumber < 2) return false;
   // A member is also isolated while the other hosts reboot.
   const ids = kind === 'isolated' ? moment.sample.members.map((member) => member.id) : [id];

@@ -1,5 +1,6 @@
 import { type AbsenceKind, areOtherHostsSilent, classifyAbsence, downKinds } from '../../sample/absence.ts';
 import { hasResponded, isConnectionRejected, isOnThisHost, isReconnecting } from '../../sample/access.ts';
+import { isPreparedLock, type MaintenanceLock } from '../../sample/lock-sample.ts';
 import { claimsLeadership } from '../../sample/raft-status.ts';
 import type { ClusterSample, MemberSample } from '../../sample/sample.ts';
 import { getMemberVersion } from '../../sample/versions.ts';
@@ -24,10 +25,17 @@ export function createEpisodeTracker(): EpisodeTracker {
   let version: string | undefined;
   let hadStatus = false;
   let wasLeader = false;
+  let lock: MaintenanceLock | undefined;
 
-  function begin(kind: AbsenceKind, start: SampleTime, { node }: MemberSample, end?: SampleTime): Episode {
+  /** A lock announces only the first restart, although its key can stay. */
+  const holdsLock = (id: string): boolean =>
+    lock?.memberId === id &&
+    isPreparedLock(lock) &&
+    !episodes.some(({ outcome, start }) => outcome === 'restarted' && start.at > (lock?.since ?? 0));
+
+  function begin(kind: AbsenceKind, start: SampleTime, { id, node }: MemberSample, end?: SampleTime): Episode {
     const outcome = kind === 'cut-off' || kind === 'isolated' ? 'same-process' : 'unconfirmed';
-    const circumstances = { lastSeenAt, wasLeader, wasCordoned: node?.cordoned === true };
+    const circumstances = { lastSeenAt, wasLeader, wasPlanned: node?.cordoned === true || holdsLock(id) };
     const episode: Episode = { kind, start, end, ...circumstances, outcome, exits: [], restarts: [] };
     // A load balancer can close connections all the time, which must not push real episodes out of the list.
     const kept = episodes.filter((other) => other.start !== other.end || isDowntime(other));
@@ -89,6 +97,7 @@ export function createEpisodeTracker(): EpisodeTracker {
   return ({ sampleNumber, at, mono }, sample, member) => {
     // The time is copied, because a reference to the moment would keep its sample in memory.
     const time = { sampleNumber, at, mono };
+    if (sample.lockProblem === undefined) lock = sample.reservation;
     trackAbsence(classifyAbsence(sample, member, hadStatus), time, member);
     const verdict = detectRestart(sampleNumber, sample, member);
     if (verdict) trackOutcome(verdict, time, member);

@@ -14,7 +14,8 @@ export type Episode = {
   /** The last response before the episode, in wall ms. Undefined if the episode can be older than `start`. */
   readonly lastSeenAt: number | undefined;
   readonly wasLeader: boolean;
-  readonly wasCordoned: boolean;
+  /** Its node was cordoned, or it held the maintenance lock. */
+  readonly wasPlanned: boolean;
   /** At some point no other host responded either, so the fault may have been on etcdoc's side. */
   readonly wasOutOfSight?: boolean | undefined;
   /** The evidence can arrive after the end. */

@@ -141,7 +141,7 @@ function toEpisode(absence: PastAbsence, previous: PastAbsence | undefined, cont
     end,
     lastSeenAt: isPartial ? undefined : from,
     wasLeader: elections.some(({ at, fromId }) => fromId === member.id && at > from - marginMs && at < to + marginMs),
-    wasCordoned: wasCordonedAt(from, context),
+    wasPlanned: wasCordonedAt(from, context),
     outcome: decideOutcome(starts.length, kind === 'port-closed'),
     exits: starts.map((at, index) => {
       const [endedAt, startedAt] = [index === 0 ? Math.min(from, at) : at, earlierStarts[index]];

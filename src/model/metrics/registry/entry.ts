@@ -3,7 +3,7 @@ import type { CheckId } from '../../core/check-id.ts';
 import type { DiagnosticId } from '../../core/diagnostic.ts';
 import type { RunbookSection } from '../../core/runbook.ts';
 import type { Severity } from '../../core/severity.ts';
-import type { CheckTag, ClientImpact, ProblemTraits } from '../../core/traits.ts';
+import type { AcuteGroup, CheckTag, ClientImpact, ProblemTraits } from '../../core/traits.ts';
 import type { MetricQuery } from '../query.ts';
 
 /** The definition of a metric, shared by the parser, the screen, the checks, /metrics and the docs. */
@@ -69,6 +69,10 @@ export type CheckTraits = ProblemTraits & {
   readonly alertRemedy?: string | undefined;
   /** The section of docs/runbooks.md that its alerts link to. */
   readonly runbook: RunbookSection;
+  /** Overrides the alert group that the runbook section implies. */
+  readonly alertGroup?: AcuteGroup | undefined;
+  /** The finding counts past events, or rests on rare probes, so it can appear or last when its fault is over. */
+  readonly outlastsFault?: true | undefined;
   readonly tags?: readonly CheckTag[] | undefined;
   /** The impact on clients. */
   readonly effect?: string | undefined;
@@ -84,8 +88,6 @@ export type CheckTraits = ProblemTraits & {
   readonly standingUpTo?: Severity | undefined;
   /** How long the finding must last before it becomes an alert. Defaults to 0. */
   readonly forSeconds?: number | undefined;
-  /** The daemon reports a warning only once it outlasts the window, which a few slow observations cannot cause. */
-  readonly outlastsWindow?: boolean | undefined;
   /** How long the finding must be gone before the alert resolves. Defaults to 0, or to 10 for a metric threshold. */
   readonly clearSeconds?: number | undefined;
 };

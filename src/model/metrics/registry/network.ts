@@ -13,6 +13,7 @@ export const networkMetrics = {
       id: 'peer-rtt-p99',
       alertText: 'round trips between peers are slow',
       runbook: 'peer-network',
+      outlastsFault: true,
       tags: ['latency'],
       diagnostic: 'network',
       chart: 'round-trip',

@@ -3,7 +3,7 @@ import { timings } from '../../core/timings.ts';
 import { findOngoingEpisode, wasGone } from '../../history/episodes/episodes.ts';
 import { findRecentExits } from '../../history/episodes/member-exits.ts';
 import type { ColumnDefinition, Moment } from '../../history/moment.ts';
-import { isStillDown, type NodeMaintenance } from '../../history/node-maintenance.ts';
+import { isStillDown } from '../../history/node-maintenance.ts';
 import { isMisconfigured } from '../../sample/absence.ts';
 import { isConnectionRejected, isHostUnreachable, isOnThisHost } from '../../sample/access.ts';
 import { findCertificateFaults, isSelfSigned } from '../../sample/certificate-faults.ts';
@@ -13,6 +13,7 @@ import type { MemberSample } from '../../sample/sample.ts';
 import { sumSeries } from '../../sample/series-index.ts';
 import { hasIssue, isStarting, type MemberState } from '../members/member-state.ts';
 import { getRenewals } from './node-return.ts';
+import { findLockedStop, type PlannedStop } from './planned-stop.ts';
 
 /**
  * Whether a member that went down for a maintenance is failing on a host that is up, which no reboot explains. A normal
@@ -24,12 +25,13 @@ export function isFailingOnLiveHost(moment: Moment, member: MemberSample, state:
     .changes('maintenances')
     .at(-1)
     ?.value.findLast(({ memberId }) => memberId === id);
-  if (steps === undefined || !isStillDown(steps)) return false;
+  const stop = steps && isStillDown(steps) ? steps : findLockedStop(moment, id);
+  if (stop === undefined) return false;
   const isWaiting = isStarting({ state }, 'waiting-for-peers');
   if (isMisconfigured(member) || (isWaiting && hasBadCertificate(member, moment.at))) return true;
   if (state.kind === 'crash-looping' || hasIssue({ state }, 'cut-off') || hasIssue({ state }, 'defragmenting'))
     return true;
-  if (findRecentExits(moment, id).isLoop || hasFailedLocally(moment, member, steps)) return true;
+  if (findRecentExits(moment, id).isLoop || hasFailedLocally(moment, member, stop)) return true;
   const hasLasted = (sign: ColumnDefinition, seconds: number): boolean => {
     const column = moment.column(sign, id);
     const holds = ({ sampleNumber }: Moment) => column.at(sampleNumber) === 1;
@@ -62,7 +64,7 @@ function hasBadCertificate({ peerPort, peerUrls }: MemberSample, at: number): bo
 }
 
 /** The log and the host's uptime also cover the time before the first sample. */
-function hasFailedLocally({ sample, at }: Moment, member: MemberSample, { downAt = at }: NodeMaintenance): boolean {
+function hasFailedLocally({ sample, at }: Moment, member: MemberSample, { downAt = at }: PlannedStop): boolean {
   const exit = sample.diagnostics?.exits?.find(({ memberId }) => memberId === member.id);
   const isCurrent = exit !== undefined && !exit.hasRestarted;
   if (isCurrent && hasExitError(exit) && exit.at > (exit.history?.bootedAt ?? 0)) return true;

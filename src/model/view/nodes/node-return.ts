@@ -102,7 +102,7 @@ function findStart(moment: Moment, { id, metrics, status }: MemberSample): numbe
 
 /** Without metrics, the reboot of a cordoned node can stay unconfirmed. */
 const canBeRestart = (episode: Episode): boolean =>
-  episode.outcome === 'restarted' || (episode.wasCordoned && isDowntime(episode) && episode.outcome !== 'same-process');
+  episode.outcome === 'restarted' || (episode.wasPlanned && isDowntime(episode) && episode.outcome !== 'same-process');
 
 /** Without an API server no kubelet can renew, so an expired lease says nothing about its node. */
 const canRenew = (moment: Moment, validFrom: number): boolean =>

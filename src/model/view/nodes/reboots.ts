@@ -1,8 +1,9 @@
 import { formatDuration } from '../../../util/format.ts';
-import { getDowntimeSeconds, isMaintenanceOpen, type NodeMaintenance } from '../../history/node-maintenance.ts';
+import { getDowntimeSeconds, isMaintenanceOpen } from '../../history/node-maintenance.ts';
 import { findLabelById, isLearner } from '../../sample/access.ts';
 import type { ClusterView, MemberView } from '../view.ts';
 import type { NodeSteps } from './node-phase.ts';
+import type { PlannedStop } from './planned-stop.ts';
 
 type RebootFacts = Pick<ClusterView, 'at' | 'members' | 'nodeSteps'>;
 
@@ -22,6 +23,14 @@ export function findPlannedReboot(view: RebootFacts, member: MemberView): NodeSt
   return steps?.phase.kind === 'down' && !steps.isUnplanned && steps.uncordonedAt === undefined ? steps : undefined;
 }
 
+/** Like `findPlannedReboot`, but the maintenance lock counts as a cordon. */
+export const findPlannedStop = (view: RebootFacts, member: MemberView): PlannedStop | undefined =>
+  findPlannedReboot(view, member) ?? (member.failsOnLiveHost ? undefined : member.lockedStop);
+
+/** Only a cordon suggests a reboot. The lock also precedes an upgrade or a restart. */
+export const describePlannedStop = (view: RebootFacts, member: MemberView): string =>
+  findPlannedReboot(view, member) ? 'rebooting' : 'down as planned';
+
 /** Whether the planned-reboot check considers the member's reboot on track. */
 export const isRebooting = ({ findings }: Pick<ClusterView, 'findings'>, { id }: MemberView): boolean =>
   findings.some(({ check, subject }) => check === 'planned-reboot' && subject === id);
@@ -37,15 +46,15 @@ export function formatHealth(view: ClusterView, member: MemberView): string {
   return member.health === 'RESTARTED' ? 'ok' : member.health;
 }
 
-export const measureRebootSeconds = ({ at }: RebootFacts, { downAt = at }: NodeMaintenance): number =>
+export const measureRebootSeconds = ({ at }: RebootFacts, { downAt = at }: PlannedStop): number =>
   Math.max(0, at - downAt) / 1000;
 
 /** "for 40s" */
-export const formatRebootDowntime = (view: RebootFacts, steps: NodeMaintenance): string =>
+export const formatRebootDowntime = (view: RebootFacts, steps: PlannedStop): string =>
   `for ${steps.wasAlreadyDown ? 'at least ' : ''}${formatDuration(Math.round(measureRebootSeconds(view, steps)))}`;
 
 /** "for 40s; cp-3 took 50s" */
-export function formatRebootProgress(view: RebootFacts, steps: NodeMaintenance): string {
+export function formatRebootProgress(view: RebootFacts, steps: PlannedStop): string {
   const downtime = formatRebootDowntime(view, steps);
   const last = listPastReboots(view).at(-1);
   if (last === undefined) return downtime;

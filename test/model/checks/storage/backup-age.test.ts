@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
 import { sampleCluster, toMemberId } from '../../../../lab/samples/samples.ts';
-import { createAlertFilter } from '../../../../src/daemon/peers/reporting-daemon.ts';
 import type { CheckThresholds } from '../../../../src/model/metrics/thresholds.ts';
 import type { BackupSample, ServerRecords } from '../../../../src/model/sample/backup-sample.ts';
 import { listCheckResults } from '../../../../src/report/check-results.ts';
@@ -117,12 +116,10 @@ test('a failed upload is one alert about its member, and outlasts a reload and u
   ]);
 });
 
-test('the alert outlasts a reload and an unreadable directory, and every daemon reports its own', () => {
+test('the alert outlasts a reload and an unreadable directory', () => {
   const view = evaluateSamples(toSamples(scheduled, {}, { ...scheduled, problem: 'denied' }));
   const alert = view.alerts.find(({ check }) => check === 'backup-age') ?? expect.fail('no alert');
   expect([alert.subject, alert.clearedAt]).toEqual(['cp-1:/b', undefined]);
-  for (const { id } of view.members)
-    expect(createAlertFilter(view, { scope: 'local', localId: id, isDaemonAlive: () => true })(alert)).toBe(true);
 });
 
 test('the finding says how many files the scan left out', () => {
