@@ -8,15 +8,15 @@ metadata:
 data:
   # The daemon reloads this file when it changes. If the new file is invalid, it logs an error and keeps the old one.
   config.yaml: |
-    # Metrics only: each pod scrapes the plain HTTP metrics endpoint of its local etcd. It has no client certificate,
+    # Metrics only: each pod reads /metrics and /health of its local etcd over plain HTTP. It has no client certificate,
     # because that certificate bypasses the API server and is equivalent to cluster-admin. Use manifests/with-certs for
-    # the checks that need gRPC (alarms, the member list, linearizable reads).
+    # the checks that need gRPC (the member list, linearizable reads, planned reboots).
     etcd:
       endpoints: []
       metrics_urls: http://127.0.0.1:2381/metrics
     serve:
       listen: ':8080'
-      # The daemons find each other through the headless Service, so that only one of them reports cluster-wide alerts.
+      # Without a member list, the headless Service names the hosts that can read /member.
       peers: etcdoc
     thresholds:
       checks:

@@ -11,7 +11,7 @@ data:
       metrics_urls: http://127.0.0.1:2381/metrics
     serve:
       listen: ':8080'
-      # The daemons find each other through the headless Service, so that only one of them reports cluster-wide alerts.
+      # Without a member list, the headless Service names the hosts that can read /member.
       peers: etcdoc
       kubernetes_events: {}
     thresholds:

@@ -1,9 +1,8 @@
 import { toAlertName } from '../../src/daemon/outputs/alertmanager.ts';
+import { describeCheckAlert } from '../../src/model/alerts/alert-text.ts';
 import { nonAlertingChecks } from '../../src/model/checks/checks.ts';
-import { customThresholdRemedy, findCheck, getCheckRunbook } from '../../src/model/checks/custom-thresholds.ts';
+import { getCheckRunbook } from '../../src/model/checks/custom-thresholds.ts';
 import { type CheckId, checkIds, toThresholdId } from '../../src/model/core/check-id.ts';
-import { metricIds, metricRegistry } from '../../src/model/metrics/registry.ts';
-import { getDefaultRuleRemedy } from '../../src/model/rules/rule.ts';
 import { type AlertingRule, buildPrometheusRule } from './rule-object.ts';
 import { buildRunbookTemplate, lastConfiguredPages } from './runbook-link.ts';
 
@@ -12,50 +11,52 @@ export function buildEtcdocRules() {
   return buildPrometheusRule('etcdoc', [
     {
       name: 'etcdoc',
-      rules: [...checkIds.filter((id) => !nonAlertingChecks.includes(id)).map(buildCheckRule), thresholdRule],
+      rules: [...checkIds.filter((id) => !nonAlertingChecks.includes(id)).map(buildCheckRule), buildThresholdRule()],
     },
     { name: 'etcdoc-itself', rules: selfMonitoringRules },
   ]);
 }
 
-const subject = 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ $labels.member }}';
-
 /** A quorum alert is about the whole cluster, so it looks up the members that no daemon reaches. */
 const unreachableMembers =
   '{{ range printf "max by (member) (etcdoc_up{namespace=%q, cluster=%q}) == 0" $labels.namespace $labels.cluster | query | sortByLabel "member" }} {{ .Labels.member }} is unreachable.{{ end }}';
 
-/**
- * Uses the same alert name as the Alertmanager output, and the daemon's severity. There is no `for`, because the daemon
- * has already waited. `max` deduplicates across daemons. It keeps `namespace`, on which the Prometheus Operator matches
- * AlertmanagerConfig routes.
- */
+/** Uses the same alert name as the Alertmanager output. There is no `for`, because the daemon has already waited. */
 function buildCheckRule(id: CheckId): AlertingRule {
-  const metric = metricIds.map((name) => metricRegistry[name]).find(({ check }) => check?.id === id);
-  const problem = findCheck(id)?.alertText ?? (metric && `${metric.title} has crossed its threshold`);
-  const remedy = findCheck(id)?.alertRemedy ?? getDefaultRuleRemedy(id);
-  if (problem === undefined || remedy === undefined)
-    throw new Error(`the check ${id} needs an alertText and an alertRemedy`);
   return {
     alert: toAlertName(id),
-    expr: `max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check="${id}", severity=~"warning|critical"}) > 0`,
-    annotations: {
-      summary: `${subject}: ${problem}.${id.startsWith('quorum-') ? unreachableMembers : ''}`,
-      description: remedy,
-      runbook_url: buildRunbookTemplate(getCheckRunbook(id)),
-    },
+    expr: selectAlerts(`check="${id}"`),
+    annotations: buildAnnotations(id, id.startsWith('quorum-') ? unreachableMembers : ''),
   };
 }
 
 /** One rule covers all configured thresholds. The `check` label distinguishes them. */
-const thresholdRule: AlertingRule = {
+const buildThresholdRule = (): AlertingRule => ({
   alert: 'EtcdLimit',
-  expr: `max by (namespace, cluster, check, severity, member, member_id) (etcdoc_alert_active{check=~"${toThresholdId('.+')}", severity=~"warning|critical"}) > 0`,
-  annotations: {
-    summary: `${subject}: a metric crossed your threshold ({{ $labels.check }}).`,
-    description: customThresholdRemedy,
-    runbook_url: buildRunbookTemplate(getCheckRunbook(toThresholdId('any'))),
-  },
-};
+  expr: selectAlerts(`check=~"${toThresholdId('.+')}"`),
+  annotations: buildAnnotations(toThresholdId('any'), ' The check is {{ $labels.check }}.'),
+});
+
+/** `max` merges the daemons. It keeps `namespace`, on which the Prometheus Operator matches AlertmanagerConfig routes. */
+const selectAlerts = (matcher: string): string =>
+  `max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{${matcher}, severity=~"warning|critical"}) > 0`;
+
+function buildAnnotations(id: CheckId, suffix: string): AlertingRule['annotations'] {
+  const { problem, step } = describeCheckAlert(id);
+  const summary = lookUpText('summary', `{{ $labels.member }}: ${problem}.`);
+  return {
+    summary: `etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, ${summary}${suffix}`,
+    description: lookUpText('step', step),
+    runbook_url: buildRunbookTemplate(getCheckRunbook(id)),
+  };
+}
+
+/** The cause can change while an alert fires, so it is no label. It comes from the daemon that knows the most. */
+function lookUpText(label: 'summary' | 'step', fallback: string): string {
+  const query = 'topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})';
+  const values = '$labels.namespace $labels.cluster $labels.check $labels.member';
+  return `{{ with printf "${query}" ${values} | query }}{{ . | first | label "${label}" }}{{ else }}${fallback}{{ end }}`;
+}
 
 const selfMonitoringRules: readonly AlertingRule[] = [
   {
@@ -83,7 +84,8 @@ const selfMonitoringRules: readonly AlertingRule[] = [
   },
   {
     alert: 'EtcdocSilent',
-    expr: 'etcdoc_status{status="stale"} == 1',
+    // The daemon's own alert, such as EtcdMemberDown, has the cause.
+    expr: 'etcdoc_status{status="stale"} == 1 unless on (instance) etcdoc_alert_active{severity="critical"}',
     for: '2m',
     labels: { severity: 'critical' },
     annotations: {

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { Service } from 'kubernetes-types/core/v1.d.ts';
 import { describe, expect, test, vi } from 'vitest';
 import type * as z from 'zod';
+import { describeCheckAlert } from '../../src/model/alerts/alert-text.ts';
 import { nonAlertingChecks } from '../../src/model/checks/checks.ts';
 import { getCheckRunbook } from '../../src/model/checks/custom-thresholds.ts';
 import { checkIds } from '../../src/model/core/check-id.ts';
@@ -16,7 +17,7 @@ import { collectExposedMetrics } from './exposed-metrics.ts';
 import { kustomize } from './kubectl.ts';
 import { findTypeErrors } from './kubernetes-types.ts';
 import { getOnlyObject, parseObjects, readText } from './objects.ts';
-import { operatorSchemas } from './prometheus-operator.ts';
+import { alertmanagerConfigSchema, operatorSchemas } from './prometheus-operator.ts';
 import { checkRules, testRules } from './promtool.ts';
 import { findUnexposedNames } from './queries.ts';
 
@@ -35,7 +36,13 @@ describe.each(['monitoring', 'monitoring-rancher'])('%s', (directory) => {
 
   test('contains a ServiceMonitor, rules and a dashboard, with no unknown fields', async () => {
     const objects = await rendered;
-    expect(objects.map(({ kind }) => kind).sort()).toEqual(['ConfigMap', 'PrometheusRule', 'ServiceMonitor']);
+    expect(objects.map(({ kind }) => kind).sort()).toEqual([
+      'AlertmanagerConfig',
+      'ConfigMap',
+      'PrometheusRule',
+      'ServiceMonitor',
+    ]);
+    expect(alertmanagerConfigSchema.safeParse(getOnlyObject(objects, 'AlertmanagerConfig')).error).toBeUndefined();
     for (const kind of ['PrometheusRule', 'ServiceMonitor'] as const)
       expect(operatorSchemas[kind].safeParse(getOnlyObject(objects, kind)).error).toBeUndefined();
     expect(await findTypeErrors([getOnlyObject<{ apiVersion: string; kind: string }>(objects, 'ConfigMap')])).toBe('');
@@ -150,7 +157,7 @@ describe("the rules for etcdoc's metrics", () => {
                   exp_labels: { severity: 'warning', check: 'wal-fsync-p99', member: 'cp-3', member_id: 'c3' },
                   exp_annotations: {
                     summary: 'etcd, cp-3: WAL fsyncs are slow.',
-                    description: ownRules.find(({ alert }) => alert === 'EtcdWalFsyncP99')?.annotations?.description,
+                    description: describeCheckAlert('wal-fsync-p99').step,
                     runbook_url: 'docs/runbooks.md#slow-disk',
                   },
                 },
@@ -162,6 +169,27 @@ describe("the rules for etcdoc's metrics", () => {
         },
       ]),
     ).toBe('');
+  });
+
+  test('take the cause and the first step from the daemon that knows the most, and keep their labels', async () => {
+    const labels = { check: 'member-down', member: 'cp-2', severity: 'critical', etcdoc_group: 'availability' };
+    const info = (instance: string, text: string) =>
+      `etcdoc_alert_info{check="member-down",member="cp-2",instance="${instance}",summary="${text}",step="fix ${text}"}`;
+    const input_series = [
+      ['etcdoc_alert_active{check="member-down",member="cp-2",severity="critical",etcdoc_group="availability"}', '1x4'],
+      [info('a', 'down'), '6x4'],
+      [info('b', 'unknown flag'), '_ _ 7x2'],
+    ].map(([series, values]) => ({ series, values }));
+    const says = (eval_time: string, text: string) => {
+      const texts = {
+        summary: `etcd, ${text}`,
+        description: `fix ${text}`,
+        runbook_url: 'docs/runbooks.md#member-down',
+      };
+      return { eval_time, alertname: 'EtcdMemberDown', exp_alerts: [{ exp_labels: labels, exp_annotations: texts }] };
+    };
+    const alert_rule_test = [says('30s', 'down'), says('90s', 'unknown flag')];
+    expect(await testRules(own.spec, [{ interval: '30s', input_series, alert_rule_test }])).toBe('');
   });
 
   test('name the members of its own cluster that no daemon reaches in a quorum alert', async () => {

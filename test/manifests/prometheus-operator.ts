@@ -1,6 +1,6 @@
 import * as z from 'zod';
 
-// Schemas for ServiceMonitor and PrometheusRule (monitoring.coreos.com/v1), from the Prometheus Operator's API
+// Schemas for the resources of monitoring.coreos.com, from the Prometheus Operator's API
 // reference. Unknown fields are rejected. Look a field up in the reference before you add it here.
 
 const duration = z
@@ -106,6 +106,19 @@ const prometheusRule = z.strictObject({
         limit: z.int().optional(),
       }),
     ),
+  }),
+});
+
+const matchers = z.array(
+  z.strictObject({ name: labelName, value: z.string(), matchType: z.enum(['=', '!=', '=~', '!~']) }),
+);
+
+export const alertmanagerConfigSchema = z.strictObject({
+  apiVersion: z.literal('monitoring.coreos.com/v1alpha1'),
+  kind: z.literal('AlertmanagerConfig'),
+  metadata,
+  spec: z.strictObject({
+    inhibitRules: z.array(z.strictObject({ sourceMatch: matchers, targetMatch: matchers, equal: z.array(labelName) })),
   }),
 });
 
