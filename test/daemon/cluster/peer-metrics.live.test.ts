@@ -30,7 +30,8 @@ beforeAll(async () => {
   rke2 = await startRke2();
   rke2.write();
   // The third daemon has no certificate and reads only metrics, as the DaemonSet does by default.
-  const alone = ['--metrics-urls', 'http://127.0.0.1:2381'];
+  // It has no member list, so --peers names the hosts that may read /member.
+  const alone = ['--metrics-urls', 'http://127.0.0.1:2381', '--peers', '10.77.0.11'];
   daemons = rke2.hosts.map((host, index) => serve(host, index === 2 ? alone : rke2.flags));
   await Promise.all(rke2.hosts.map((host) => waitForMemberPage(host)));
 });

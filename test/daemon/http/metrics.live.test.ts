@@ -102,9 +102,11 @@ describe("the daemon's own metrics", () => {
       'etcd_reliability_alerts_dispatched_total{metric="quorum-lost"}': 1,
       etcd_reliability_last_success_timestamp_seconds: view.at / 1000,
     });
-    for (const { alert, severity } of makeDaemonState(view).firing) {
-      const id = alert.subject === 'cluster' ? '' : `,member_id="${alert.subject}"`;
-      const key = `etcdoc_alert_active{check="${alert.check}",severity="${severity}",member="${alert.subjectName}"${id}}`;
+    for (const { first, severity, group, isSymptom } of makeDaemonState(view).grouped) {
+      const { check, subject, subjectName } = first.alert;
+      const routing = `etcdoc_group="${group}"${isSymptom ? ',etcdoc_symptom="true"' : ''}`;
+      const id = subject === 'cluster' ? '' : `,member_id="${subject}"`;
+      const key = `etcdoc_alert_active{check="${check}",severity="${severity}",${routing},member="${subjectName}"${id}}`;
       expect(series.get(key), key).toBe(1);
     }
     expect([...series.keys()].filter((key) => key.startsWith('etcdoc_alert_active')).length).toBeGreaterThan(1);
