@@ -35,9 +35,9 @@ describe.each(distributions)('defrag-cronjob/%s', (distribution) => {
 
   test('mounts the certificate that with-certs mounts, and nothing else', async () => {
     const [own, daemon] = [getCronJobPod(await rendered), getDaemonSetPod(await withCerts)];
-    const isConfig = ({ name }: { readonly name: string }) => name === 'config';
-    expect(own.pod.volumes).toEqual(daemon.pod.volumes?.filter((one) => !isConfig(one)));
-    expect(own.container.volumeMounts).toEqual(daemon.container.volumeMounts?.filter((one) => !isConfig(one)));
+    const isCertificate = ({ name }: { readonly name: string }) => name !== 'config' && name !== 'pod-logs';
+    expect(own.pod.volumes).toEqual(daemon.pod.volumes?.filter(isCertificate));
+    expect(own.container.volumeMounts).toEqual(daemon.container.volumeMounts?.filter(isCertificate));
   });
 
   test('is as restricted as the with-certs pod, with its own unprivileged service account', async () => {

@@ -41,7 +41,8 @@ describe('only a metrics URL, as on a node with unreadable certificates', () => 
       const [member] = report.members;
       expect(member).toMatchObject({ id: cluster.members[0]?.id, source: 'metrics-only' });
       expect(member.readings.walFsyncP99.value).toBeGreaterThan(0);
-      expect(report.unmeasured).toContainEqual(expect.objectContaining({ check: 'alarm-nospace' }));
+      // etcd's /health shows the alarms.
+      expect(report.unmeasured).not.toContainEqual(expect.objectContaining({ check: 'alarm-nospace' }));
     });
     const { code, stdout } = await checkUntilVerdict('HEALTHY', '-v', ...asked);
     expect(code).toBe(0);
