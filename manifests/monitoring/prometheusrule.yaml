@@ -11,499 +11,499 @@ spec:
     - name: etcdoc
       rules:
         - alert: EtcdMemberDown
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="member-down", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="member-down", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: the member is down or unreachable.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Check the member''s process, log and network. Do not stop another voter.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#member-down'
         - alert: EtcdMemberUnstarted
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="member-unstarted", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="member-unstarted", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: the member was added but has never started.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Start etcd on its host with --initial-cluster-state=existing, and check its peer URL.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#membership'
         - alert: EtcdQuorumLost
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="quorum-lost", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="quorum-lost", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: quorum is lost, so writes fail.{{ end }}{{ range printf "max by (member) (etcdoc_up{namespace=%q, cluster=%q}) == 0" $labels.namespace $labels.cluster | query | sortByLabel "member" }} {{ .Labels.member }} is unreachable.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Start the missing voters first. Only if their data is permanently lost, rebuild the cluster from the newest data (etcdoc rescue quorum).{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#no-quorum'
         - alert: EtcdQuorumMargin
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="quorum-margin", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="quorum-margin", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: one more failed voter would lose quorum.{{ end }}{{ range printf "max by (member) (etcdoc_up{namespace=%q, cluster=%q}) == 0" $labels.namespace $labels.cluster | query | sortByLabel "member" }} {{ .Labels.member }} is unreachable.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Bring the missing voters back, and do not drain or restart another one.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#member-down'
         - alert: EtcdNoLeader
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="no-leader", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="no-leader", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: there is no leader.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}If it lasts longer than an election, check the peer network and the voters that are down.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#no-quorum'
         - alert: EtcdLeaderChanges
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="leader-changes", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="leader-changes", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: the leader keeps changing.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}If nobody moved the leader, check its disk, its CPU and the peer network: late heartbeats cause elections.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#leader-changes'
         - alert: EtcdSplitView
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="split-view", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="split-view", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: the members disagree about the leader, the term or the member list.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Check the peer port between the members in both directions.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#peer-network'
         - alert: EtcdEvenMembers
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="even-members", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="even-members", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: the number of voters is even.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Add a member to get an odd number of voters. Or remove one: a permanently lost member if there is one, otherwise only while all are healthy.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#membership'
         - alert: EtcdTooManyMembers
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="too-many-members", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="too-many-members", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: there are too many voters.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Remove members one at a time until five or seven remain: permanently lost ones first, others only while all are healthy.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#membership'
         - alert: EtcdNodeRoles
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="node-roles", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="node-roles", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: the members do not match the control-plane nodes.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Compare etcdctl member list with kubectl get nodes.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#membership'
         - alert: EtcdClientUrlWithoutTls
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="client-url-without-tls", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="client-url-without-tls", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: a client URL has no TLS.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Use https in --advertise-client-urls and --listen-client-urls, then restart the member.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#configuration-risks'
         - alert: EtcdLearnerStuck
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="learner-stuck", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="learner-stuck", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: the learner is not catching up.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}A learner also stalls while it receives a snapshot. Only if its log shows none, stop it and replace it (etcdoc rescue member NAME).{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#member-lagging'
         - alert: EtcdLearner
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="learner", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="learner", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: the learner has not been promoted.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Promote it once it has caught up. K3s and RKE2 do that automatically.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#membership'
         - alert: EtcdWalFsyncP99
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="wal-fsync-p99", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="wal-fsync-p99", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: WAL fsyncs are slow.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Check that member''s disk (iostat -x 1) for other writers and for a failing or network-backed volume.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#slow-disk'
         - alert: EtcdBackendCommitP99
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="backend-commit-p99", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="backend-commit-p99", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: backend commits are slow.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Check that member''s disk. If WAL fsync is fast, look for large writes or heavy reads.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#slow-disk'
         - alert: EtcdPeerRttP99
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="peer-rtt-p99", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="peer-rtt-p99", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: round trips between peers are slow.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Check the network between the members for loss, saturation and distance. Raise the heartbeat interval and election timeout only if the latency is permanent.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#peer-network'
         - alert: EtcdPeerDisconnected
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="peer-disconnected", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="peer-disconnected", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: a peer connection is down.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Check the peer port between the members in both directions.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#peer-network'
         - alert: EtcdGrpcFailed
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="grpc-failed", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="grpc-failed", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: client requests are failing.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Check quorum, quota and disk first, because they cause most failures. Then check which method fails.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#clients-failing'
         - alert: EtcdGrpcSlow
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="grpc-slow", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="grpc-slow", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: client requests are slow.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Check this member''s disk and CPU, then look for clients with large ranges and transactions.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#slow-requests'
         - alert: EtcdProposalsPending
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="proposals-pending", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="proposals-pending", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: proposals are waiting to be committed.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Check the leader''s disk and the write load: proposals arrive faster than they are committed.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#slow-requests'
         - alert: EtcdProposalsFailed
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="proposals-failed", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="proposals-failed", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: proposals are failing.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Check leader changes and quorum: proposals fail while no leader can commit them.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#leader-changes'
         - alert: EtcdApplyBacklog
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="apply-backlog", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="apply-backlog", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: committed entries are waiting to be applied.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Reduce the load on this member, and look for the cause of slow applies: large ranges, a slow disk or CPU starvation.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#slow-requests'
         - alert: EtcdSlowApply
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="slow-apply", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="slow-apply", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: requests take too long to apply.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Check this member''s disk and CPU, and search its log for large ranges and transactions ("took too long").{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#slow-requests'
         - alert: EtcdSlowReadIndex
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="slow-read-index", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="slow-read-index", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: linearizable reads wait too long for the leader.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Check the leader and the connection to it: it is slow to confirm reads.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#slow-requests'
         - alert: EtcdHeartbeatFailures
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="heartbeat-failures", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="heartbeat-failures", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: the leader sends heartbeats late.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Check the leader''s disk and CPU: its heartbeats are late, so followers could start an election.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#leader-changes'
         - alert: EtcdNoNewEntry
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="no-new-entry", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="no-new-entry", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: replication has stalled.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Check the member''s disk, and the network from the leader to its peer port.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#member-lagging'
         - alert: EtcdNothingCommitted
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="nothing-committed", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="nothing-committed", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: proposals are pending, but nothing is committed.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Check the disks of the voters, and whether large packets reach their peer ports.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#member-lagging'
         - alert: EtcdFollowerLag
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="follower-lag", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="follower-lag", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: the member lags behind the leader.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Check the member''s disk and CPU, and the network from the leader.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#member-lagging'
         - alert: EtcdRevisionLag
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="revision-lag", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="revision-lag", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: the member''s revision is behind the others.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Check the member''s disk and CPU. If the lag stays, compare the data with etcdoc diagnose hashkv.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#member-lagging'
         - alert: EtcdLinearizableRead
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="linearizable-read", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="linearizable-read", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: linearizable reads are slow or fail.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Check the leader''s disk and CPU, and the network from this member to the leader.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#slow-requests'
         - alert: EtcdAlarmNospace
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="alarm-nospace", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="alarm-nospace", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: the database has reached its quota (NOSPACE), so writes fail.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Find what grew with etcdoc diagnose keyspace. Then compact, defragment and disarm the alarm.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#database-full'
         - alert: EtcdAlarmCorrupt
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="alarm-corrupt", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="alarm-corrupt", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: etcd has detected corrupt data (CORRUPT), so writes fail.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Compare the data of all members (etcdoc diagnose hashkv). Replace a member only if it differs and all others agree (etcdoc rescue member NAME).{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#data-inconsistency'
         - alert: EtcdAlarmUnknown
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="alarm-unknown", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="alarm-unknown", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: etcd reports an alarm that etcdoc does not know.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Run etcdctl alarm list, and read the member''s log.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#errors-reported-by-etcd'
         - alert: EtcdQuotaUsed
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="quota-used", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="quota-used", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: the database is close to its quota.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Find what is growing, then free space (etcdoc defrag --cluster). Raise the quota only if you need the data.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#database-full'
         - alert: EtcdDbSize
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="db-size", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="db-size", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: the database is larger than its threshold.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Find what is growing, then free space (etcdoc defrag --cluster).{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#database-full'
         - alert: EtcdLargeQuota
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="large-quota", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="large-quota", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: the quota is above the recommended 8 GiB.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Check that the host has enough memory for a database of that size.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#database-full'
         - alert: EtcdGrowthForecast
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="growth-forecast", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="growth-forecast", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: the database will reach its quota at its current growth.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Find the writer and verify that compaction is running, then free space (etcdoc defrag --cluster).{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#database-full'
         - alert: EtcdFragmentation
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="fragmentation", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="fragmentation", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: much of the database is unused space.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Defragment during low traffic, one member at a time, the leader last (etcdoc defrag --cluster).{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#fragmentation-and-compaction'
         - alert: EtcdDefragInFlight
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="defrag-in-flight", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="defrag-in-flight", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: a defragmentation is blocking the member.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Wait for it to finish before you touch another member.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#fragmentation-and-compaction'
         - alert: EtcdCompactionStalled
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="compaction-stalled", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="compaction-stalled", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: the history is not being compacted.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Check the API server''s --etcd-compaction-interval, or etcd''s --auto-compaction-retention.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#fragmentation-and-compaction'
         - alert: EtcdFdUsage
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="fd-usage", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="fd-usage", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: the member is running out of file descriptors.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Raise the limit (LimitNOFILE), and look for clients that leak connections.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#host-resources'
         - alert: EtcdMemberRestarted
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="member-restarted", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="member-restarted", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: the member has restarted.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}If the restart was not planned, run etcdoc diagnose logs on its host.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#member-down'
         - alert: EtcdVersionSkew
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="version-skew", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="version-skew", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: the members run different versions.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Finish the upgrade, one member at a time.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#versions'
         - alert: EtcdDowngradeEnabled
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="downgrade-enabled", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="downgrade-enabled", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: a downgrade is enabled.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Finish the downgrade, or run etcdctl downgrade cancel.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#versions'
         - alert: EtcdVersionAdvisory
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="version-advisory", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="version-advisory", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: this etcd version has a known problem.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Run etcdoc check to read the advisory, and upgrade to a release that fixes it.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#versions'
         - alert: EtcdCertExpiry
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="cert-expiry", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="cert-expiry", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: a certificate has expired or expires soon.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Run etcdoc check on an etcd node to see which certificate it is, and renew it.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#certificate-expiry'
         - alert: EtcdClockSkew
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="clock-skew", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="clock-skew", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: the clocks of the hosts differ.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Check the time synchronization on each host (timedatectl).{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#host-resources'
         - alert: EtcdWriteLoad
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="write-load", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="write-load", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: the write rate is high.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Run etcdoc diagnose writers on an etcd node to find the client.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#runaway-writer'
         - alert: EtcdUnusualWrites
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="unusual-writes", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="unusual-writes", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: there are far more writes than usual.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Run etcdoc diagnose writers on an etcd node to find the client.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#runaway-writer'
         - alert: EtcdMetricsUnavailable
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="metrics-unavailable", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="metrics-unavailable", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: the member''s metrics cannot be read, so its disk is not monitored.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Run etcdoc on that host, or pass a reachable address with --metrics-urls.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#etcdoc-cannot-see-the-cluster'
         - alert: EtcdSnapshotInFlight
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="snapshot-in-flight", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="snapshot-in-flight", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: a snapshot is being transferred to a lagging member.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Wait for the transfer. If it repeats, check that member''s disk and network.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#member-lagging'
         - alert: EtcdSlowWatchers
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="slow-watchers", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="slow-watchers", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: watchers are falling behind.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Look for clients that watch old revisions or have stopped reading, and check this member''s CPU and network.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#slow-requests'
         - alert: EtcdManyWatchers
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="many-watchers", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="many-watchers", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: the member has close to 50,000 watchers or more.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Run etcdoc diagnose clients on its host to list the clients.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#leaks'
         - alert: EtcdClusterMismatch
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="cluster-mismatch", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="cluster-mismatch", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: an endpoint belongs to another cluster.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Check the endpoints. If it should be a member, check whether it started with an empty data directory.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#membership'
         - alert: EtcdEndpointDown
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="endpoint-down", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="endpoint-down", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: etcdoc cannot reach etcd.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Check that etcd runs. The daemon''s log has the connection error.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#etcdoc-cannot-see-the-cluster'
         - alert: EtcdAccessDenied
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="access-denied", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="access-denied", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: etcd rejects the credentials of etcdoc.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Check the daemon''s user, password and client certificate.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#etcdoc-cannot-see-the-cluster'
         - alert: EtcdUnlistedEndpoint
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="unlisted-endpoint", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="unlisted-endpoint", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: an endpoint is not in the member list.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Compare the daemon''s endpoints with etcdctl member list.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#membership'
         - alert: EtcdStale
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="stale", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="stale", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: there is no current data.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Check the members and the network to them, then the daemon''s CPU and memory limits.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#etcdoc-cannot-see-the-cluster'
         - alert: EtcdNodesCordoned
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="nodes-cordoned", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="nodes-cordoned", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: the nodes of several voters are cordoned.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Run kubectl get nodes, and finish the maintenance of one node before you reboot the next.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#member-down'
         - alert: EtcdAddressUnknown
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="address-unknown", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="address-unknown", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: no known address reaches the member.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Correct its --advertise-client-urls, or pass its address with --endpoints.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#etcdoc-cannot-see-the-cluster'
         - alert: EtcdPeerCertificate
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="peer-certificate", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="peer-certificate", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: a peer certificate is not acceptable to the other members.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Check the certificate''s CA, addresses and key usages before you restart a member.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#tls-errors'
         - alert: EtcdRestartRisk
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="restart-risk", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="restart-risk", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: the member might not survive a restart.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Do not restart it. Run etcdoc check on its host, which names the file at fault.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#configuration-risks'
         - alert: EtcdLeaseLeak
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="lease-leak", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="lease-leak", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: leases are granted faster than they end.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Find the client that takes a lease per request, and make it reuse or revoke them.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#leaks'
         - alert: EtcdLeaderLost
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="leader-lost", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="leader-lost", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: the member keeps losing the leader.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Check its peer network and CPU, and compare its --election-timeout with that of the others.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#leader-changes'
         - alert: EtcdDiskSpace
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="disk-space", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="disk-space", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: the disk of the data directory or the WAL is almost full.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Free space on that disk, but leave etcd''s files alone. etcd exits when the disk is full.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#host-resources'
         - alert: EtcdWentBack
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="went-back", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="went-back", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: the data has gone back to an older state.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Find out whether a snapshot was restored or an empty cluster was started. Keep every data directory.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#data-inconsistency'
         - alert: EtcdSameName
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="same-name", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="same-name", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: several members have the same name.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Give each member its own --name, one member at a time.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#configuration-risks'
         - alert: EtcdFailuresRising
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="failures-rising", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="failures-rising", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: a failure counter of etcd is rising.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Run etcdoc check to see which counter it is, and etcdoc diagnose logs on that host.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#errors-reported-by-etcd'
         - alert: EtcdSteadyGrowth
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="steady-growth", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="steady-growth", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: a resource such as watchers, keys or memory keeps growing.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Run etcdoc top to see which one it is, and look for a client that leaks it.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#leaks'
         - alert: EtcdMemberDiffers
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="member-differs", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="member-differs", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: the member''s settings or sizes differ from the others.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Run etcdoc check -v to see the difference.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#configuration-risks'
         - alert: EtcdUnusualCpu
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="unusual-cpu", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="unusual-cpu", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: the member uses much more CPU than usual.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Run etcdoc diagnose clients on its host to look for expensive requests.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#slow-requests'
         - alert: EtcdPastTrouble
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="past-trouble", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="past-trouble", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: the member has had stalls or failures that are over.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Run etcdoc diagnose logs on its host to see when.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#slow-disk'
         - alert: EtcdElectionTimeout
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="election-timeout", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="election-timeout", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: the election timeout is too short for the heartbeat interval.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Use the same --heartbeat-interval and --election-timeout on all members.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#configuration-risks'
         - alert: EtcdForceNewCluster
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="force-new-cluster", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="force-new-cluster", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: force-new-cluster is set, so the next start drops the other members.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Take the setting out of the member''s configuration before etcd restarts.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#configuration-risks'
         - alert: EtcdFileSystemHung
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="file-system-hung", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="file-system-hung", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: a file system with etcd''s data or log is not responding.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Check the disk, server or FUSE daemon behind the mount, and the kernel log (dmesg). Keep etcd''s data on a local disk.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#slow-disk'
         - alert: EtcdBackupAge
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="backup-age", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="backup-age", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: there is no recent intact backup.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Take a snapshot now, then check the backup job, its free disk space and that etcdoc can read its directory.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#backups'
         - alert: EtcdLogWarning
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="log-warning", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="log-warning", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: etcd keeps logging the same warning.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Run etcdoc diagnose logs on the host of this member.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#errors-reported-by-etcd'
         - alert: EtcdRepeatedFailure
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="repeated-failure", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="repeated-failure", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: the member keeps failing.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Run etcdoc check on the host of this member. Do not stop another voter.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#member-down'
         - alert: EtcdLeasesStale
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="leases-stale", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="leases-stale", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: Kubernetes leases are not being renewed.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Check that the API server is running, then its log and its client certificate for etcd.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#clients-failing'
         - alert: EtcdSettingsDiffer
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="settings-differ", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="settings-differ", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: the member does not run with the settings in its files.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Run etcdoc check on its host, which shows both values.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#configuration-risks'
         - alert: EtcdLocalNode
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="local-node", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="local-node", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: the node cannot use its etcd.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Run etcdoc check on its host, which names the reason.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#configuration-risks'
         - alert: EtcdApplyLag
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check="apply-lag", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="apply-lag", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: the member applies entries late or not at all, so its clients wait.{{ end }}'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Check the member''s log, disk and CPU.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#member-lagging'
         - alert: EtcdLimit
-          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{check=~"limit-.+", severity=~"warning|critical"}) > 0
+          expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check=~"limit-.+", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: a metric crossed your threshold.{{ end }} The check is {{ $labels.check }}.'
             description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Find the start in the metric''s chart, and check what changed at that time.{{ end }}'
@@ -530,7 +530,7 @@ spec:
             description: Check its pod and node. If the node was removed, this alert resolves within an hour.
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#etcdoc-itself'
         - alert: EtcdocSilent
-          expr: etcdoc_status{status="stale"} == 1 unless on (instance) etcdoc_alert_active{severity="critical"}
+          expr: etcdoc_status{status="stale"} == 1 unless on (instance) etcdoc_alert_grouped{severity="critical"}
           for: 2m
           labels:
             severity: critical

@@ -39,7 +39,7 @@ const buildThresholdRule = (): AlertingRule => ({
 
 /** `max` merges the daemons. It keeps `namespace`, on which the Prometheus Operator matches AlertmanagerConfig routes. */
 const selectAlerts = (matcher: string): string =>
-  `max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_active{${matcher}, severity=~"warning|critical"}) > 0`;
+  `max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{${matcher}, severity=~"warning|critical"}) > 0`;
 
 function buildAnnotations(id: CheckId, suffix: string): AlertingRule['annotations'] {
   const { problem, step } = describeCheckAlert(id);
@@ -85,7 +85,7 @@ const selfMonitoringRules: readonly AlertingRule[] = [
   {
     alert: 'EtcdocSilent',
     // The daemon's own alert, such as EtcdMemberDown, has the cause.
-    expr: 'etcdoc_status{status="stale"} == 1 unless on (instance) etcdoc_alert_active{severity="critical"}',
+    expr: 'etcdoc_status{status="stale"} == 1 unless on (instance) etcdoc_alert_grouped{severity="critical"}',
     for: '2m',
     labels: { severity: 'critical' },
     annotations: {

@@ -94,7 +94,7 @@ test.each(ruleFiles)('promtool accepts %s', async (file) => {
 
 test('promtool rejects an invalid expression', async () => {
   const spec = structuredClone(own.spec);
-  Object.assign(spec.groups[0]?.rules[0] ?? {}, { expr: 'max by (etcdoc_alert_active' });
+  Object.assign(spec.groups[0]?.rules[0] ?? {}, { expr: 'max by (etcdoc_alert_grouped' });
   expect(await checkRules(spec)).toContain('could not parse expression');
 });
 
@@ -119,7 +119,7 @@ describe.each([
 describe("the rules for etcdoc's metrics", () => {
   test('cover every paging check and etcdoc itself', () => {
     const queried = ownRules.flatMap(
-      ({ expr }) => /etcdoc_alert_active\{check="([^"]+)"/.exec(String(expr))?.[1] ?? [],
+      ({ expr }) => /etcdoc_alert_grouped\{check="([^"]+)"/.exec(String(expr))?.[1] ?? [],
     );
     expect(queried).toEqual(checkIds.filter((id) => !nonAlertingChecks.includes(id)));
     expect(new Set(ownRules.map(({ alert }) => alert)).size).toBe(ownRules.length);
@@ -135,7 +135,7 @@ describe("the rules for etcdoc's metrics", () => {
 
   test('deduplicate three daemons into one alert with its severity, and skip resolved ones', async () => {
     const active = (instance: string, severity: string, values: string) => ({
-      series: `etcdoc_alert_active{check="wal-fsync-p99",severity="${severity}",member="cp-3",member_id="c3",instance="${instance}",job="doctor"}`,
+      series: `etcdoc_alert_grouped{check="wal-fsync-p99",severity="${severity}",member="cp-3",member_id="c3",instance="${instance}",job="doctor"}`,
       values,
     });
     expect(
@@ -176,7 +176,7 @@ describe("the rules for etcdoc's metrics", () => {
     const info = (instance: string, text: string) =>
       `etcdoc_alert_info{check="member-down",member="cp-2",instance="${instance}",summary="${text}",step="fix ${text}"}`;
     const input_series = [
-      ['etcdoc_alert_active{check="member-down",member="cp-2",severity="critical",etcdoc_group="availability"}', '1x4'],
+      ['etcdoc_alert_grouped{check="member-down",member="cp-2",severity="critical",etcdoc_group="availability"}', '1x4'],
       [info('a', 'down'), '6x4'],
       [info('b', 'unknown flag'), '_ _ 7x2'],
     ].map(([series, values]) => ({ series, values }));
@@ -194,7 +194,7 @@ describe("the rules for etcdoc's metrics", () => {
 
   test('name the members of its own cluster that no daemon reaches in a quorum alert', async () => {
     const input_series = [
-      ['etcdoc_alert_active{check="quorum-margin",severity="warning",member="cluster",cluster="prod"}', '1'],
+      ['etcdoc_alert_grouped{check="quorum-margin",severity="warning",member="cluster",cluster="prod"}', '1'],
       ['etcdoc_up{member="cp-2",cluster="prod",instance="a"}', '0'],
       ['etcdoc_up{member="cp-2",cluster="prod",instance="b"}', '1'],
       ['etcdoc_up{member="cp-3",cluster="prod",instance="a"}', '0'],
@@ -313,7 +313,7 @@ describe('the runbook link', () => {
           page('a', '1x10 stale'),
           { series: 'etcdoc_build_info{instance="a"}', values: '1x10 stale' },
           { series: 'etcdoc_build_info{instance="b"}', values: '1x60 stale' },
-          { series: 'etcdoc_alert_active{check="member-down",severity="critical",member="cp-1"}', values: '1x60' },
+          { series: 'etcdoc_alert_grouped{check="member-down",severity="critical",member="cp-1"}', values: '1x60' },
         ],
         alert_rule_test: [
           linksTo('http://a/runbooks#member-down', '2m', 'EtcdMemberDown', down),

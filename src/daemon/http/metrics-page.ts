@@ -83,7 +83,7 @@ export function collectDaemonMetrics(daemonState: DaemonState, runtime: RuntimeI
   ];
 }
 
-function collectAlertMetrics({ grouped, totals, view, runbookPage }: DaemonState): readonly ExportedFamily[] {
+function collectAlertMetrics({ firing, grouped, totals, view, runbookPage }: DaemonState): readonly ExportedFamily[] {
   return [
     gaugeFamily(
       'etcdoc_runbook_info',
@@ -93,6 +93,11 @@ function collectAlertMetrics({ grouped, totals, view, runbookPage }: DaemonState
     gaugeFamily(
       'etcdoc_alert_active',
       'Firing alerts. Resolved alerts have no series.',
+      firing.map(({ alert, severity }) => [{ check: alert.check, severity, ...toSubjectLabels(alert) }, 1]),
+    ),
+    gaugeFamily(
+      'etcdoc_alert_grouped',
+      'Firing alerts, with labels that stay the same while the problem lasts. The shipped rules read these.',
       grouped.map((alert) => [{ ...toRoutingLabels(alert), ...toSubjectLabels(alert.first.alert) }, 1]),
     ),
     gaugeFamily(

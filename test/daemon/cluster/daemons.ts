@@ -66,8 +66,8 @@ async function expectPagesAgree(
   const active = metrics.split('\n').filter((line) => line.startsWith('etcdoc_alert_active{'));
   const matching = active.filter((line) => line.includes(`check="${check}"`) && line.includes(`member="${member}"`));
   expect(alerts.some((alert) => alert.check === check && alert.member === member)).toBe(isFiring);
-  // A warning that became critical has a series for each severity.
-  expect(matching.length > 0).toBe(isFiring);
+  expect(matching.length).toBe(isFiring ? 1 : 0);
+  expect(active.length).toBe(alerts.length);
   const critical = alerts.some(({ severity }) => severity === 'critical');
   expect({ status, code: health.status }).toEqual(
     critical ? { status: 'unhealthy', code: 503 } : { status: 'healthy', code: 200 },

@@ -102,14 +102,15 @@ describe("the daemon's own metrics", () => {
       'etcd_reliability_alerts_dispatched_total{metric="quorum-lost"}': 1,
       etcd_reliability_last_success_timestamp_seconds: view.at / 1000,
     });
-    for (const { first, severity, group, isSymptom } of makeDaemonState(view).grouped) {
-      const { check, subject, subjectName } = first.alert;
-      const routing = `etcdoc_group="${group}"${isSymptom ? ',etcdoc_symptom="true"' : ''}`;
-      const id = subject === 'cluster' ? '' : `,member_id="${subject}"`;
-      const key = `etcdoc_alert_active{check="${check}",severity="${severity}",${routing},member="${subjectName}"${id}}`;
+    for (const { alert, severity } of makeDaemonState(view).firing) {
+      const id = alert.subject === 'cluster' ? '' : `,member_id="${alert.subject}"`;
+      const key = `etcdoc_alert_active{check="${alert.check}",severity="${severity}",member="${alert.subjectName}"${id}}`;
       expect(series.get(key), key).toBe(1);
     }
     expect([...series.keys()].filter((key) => key.startsWith('etcdoc_alert_active')).length).toBeGreaterThan(1);
+    const grouped = [...series.keys()].filter((key) => key.startsWith('etcdoc_alert_grouped'));
+    expect(grouped).toHaveLength(makeDaemonState(view).grouped.length);
+    expect(grouped).toContainEqual(expect.stringMatching(/check="member-down".*etcdoc_group="availability"/));
     for (const own of ['process_cpu_seconds_total', 'process_resident_memory_bytes', 'process_open_fds'])
       expect(series.get(own), own).toBeGreaterThan(0);
     expect(series.has('nodejs_eventloop_lag_p99_seconds')).toBe(true);
