@@ -9,7 +9,7 @@ import { afterEffectSeconds } from '../view/after-effects.ts';
 import type { AlertNotification } from './notification.ts';
 
 /** The kind of problem, by which Alertmanager groups alerts. `baseline` is a latency that has always been high. */
-export type AlertGroup = AcuteGroup | RunbookSection | 'baseline';
+type AlertGroup = AcuteGroup | RunbookSection | 'baseline';
 
 /** An alert as Prometheus and Alertmanager see it. They identify it by its labels, so only `current` ever changes. */
 export type GroupedAlert = {
