@@ -176,7 +176,10 @@ describe("the rules for etcdoc's metrics", () => {
     const info = (instance: string, text: string) =>
       `etcdoc_alert_info{check="member-down",member="cp-2",instance="${instance}",summary="${text}",step="fix ${text}"}`;
     const input_series = [
-      ['etcdoc_alert_grouped{check="member-down",member="cp-2",severity="critical",etcdoc_group="availability"}', '1x4'],
+      [
+        'etcdoc_alert_grouped{check="member-down",member="cp-2",severity="critical",etcdoc_group="availability"}',
+        '1x4',
+      ],
       [info('a', 'down'), '6x4'],
       [info('b', 'unknown flag'), '_ _ 7x2'],
     ].map(([series, values]) => ({ series, values }));

@@ -2,6 +2,7 @@ import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { recordNames } from '../../lab/contract/records.ts';
+import { eventually } from '../../lab/wait.ts';
 import { kustomize } from '../manifests/kubectl.ts';
 import { skipFor } from '../skips.ts';
 import { type ApiServer, findApiServerSkipReason, startApiServer } from './tools/api-server.ts';
@@ -14,7 +15,8 @@ beforeAll(async () => {
   server = await startApiServer();
   await server.kubectl('create', 'namespace', 'cattle-dashboards');
   await server.kubectl('apply', '--filename', 'test/fixtures/manifests/any-prometheus-operator.yaml');
-  await server.kubectl('wait', '--for=condition=Established', 'crd', '--all');
+  // kubectl fails if a definition has no status yet.
+  await eventually(() => server.kubectl('wait', '--for=condition=Established', 'crd', '--all'));
 });
 afterAll(async () => server?.stop());
 
