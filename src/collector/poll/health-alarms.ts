@@ -14,7 +14,7 @@ type HealthOptions = Pick<HttpPageOptions, 'tls' | 'dialTimeoutMs' | 'signal'> &
   readonly urls: ReadonlyMap<string, URL>;
 };
 
-/** Requests a page beside the metrics page, and returns its JSON if it has any. */
+/** Requests a path relative to the metrics URL, and returns its JSON if it has any. */
 type GetPage = (path: string) => Promise<unknown>;
 
 /** The last request for one etcd process. */
@@ -32,7 +32,7 @@ const timeoutMs = 1500;
 
 /** etcd counts and logs each failed request, and three in a short time look like a failing liveness probe. */
 const failedPauseMs = 20_000;
-/** The least time between two requests that go through raft, however many writes are rejected. */
+/** The minimum time between two requests that go through raft, however many writes are rejected. */
 const writingPauseMs = 60_000;
 
 /** Adds the alarms from etcd's /health, if no member returns its Status. */

@@ -103,7 +103,7 @@ function collectAlertMetrics({ firing, grouped, totals, view, runbookPage }: Dae
     gaugeFamily(
       'etcdoc_alert_info',
       'The cause and the first step of each firing alert. The value is higher if this daemon knows more about it.',
-      // A warning that became critical is listed twice.
+      // The map merges the two entries of a warning that became critical.
       new Map(grouped.map((alert) => [alert.first.alert.key, toAlertInfo(alert)])).values(),
     ),
     counterFamily(
