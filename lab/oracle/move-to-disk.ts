@@ -3,7 +3,6 @@ import { computeBucketIncrease } from '../../src/model/history/increase.ts';
 import type { MetricSet } from '../../src/model/sample/metric-set.ts';
 import type { ClusterSample, MemberSample } from '../../src/model/sample/sample.ts';
 import { findKeyIndex, getHistogramIndex } from '../../src/model/sample/series-index.ts';
-import { getOrCreate } from '../../src/util/collections.ts';
 import { sum } from '../../src/util/math.ts';
 import { createFieldDisk, diskBounds, type FieldDisk, findDiskBucket } from '../inject/field-disks.ts';
 
@@ -23,7 +22,7 @@ export function moveToDisk(samples: readonly ClusterSample[], disk: FieldDisk, s
     for (const [family, fsyncs] of Object.entries(fsyncsPerOperation)) {
       const real = computeBucketIncrease({ from: original, to: original, restarted: true }, family)?.counts ?? [];
       const key = `${seed} ${member.id} ${getStartTime(original)} ${family}`;
-      const { next, counts } = getOrCreate(processes, key, () => ({
+      const { next, counts } = processes.getOrInsertComputed(key, () => ({
         next: createFieldDisk(disk, key),
         counts: diskBounds.map(() => 0),
       }));

@@ -23,7 +23,7 @@ export function createPathBuilder(): PathBuilder {
   return {
     add(color, left, mark) {
       const kind: PathKind = mark.kind === 'box' || mark.kind === 'outline' ? 'fill' : mark.kind;
-      const path = getOrCreate(paths, `${color} ${kind}`, () => ({
+      const path = paths.getOrInsertComputed(`${color} ${kind}`, () => ({
         color,
         kind,
         lines: new Map(),
@@ -35,7 +35,7 @@ export function createPathBuilder(): PathBuilder {
         return;
       }
       const height = mark.kind === 'box' ? mark.height : 0;
-      const { runs } = getOrCreate(path.lines, `${mark.y} ${height}`, () => ({
+      const { runs } = path.lines.getOrInsertComputed(`${mark.y} ${height}`, () => ({
         y: mark.y,
         height,
         runs: [],
@@ -69,12 +69,6 @@ function renderPath({ color, kind, lines, outlines }: Path): string {
   );
   const paint = kind === 'fill' ? `fill="${color}"` : `class="${kind}" stroke="${color}"`;
   return `<path ${paint} d="${[...steps, ...outlines].join('')}"/>`;
-}
-
-function getOrCreate<Value>(map: Map<string, Value>, key: string, create: () => Value): Value {
-  const value = map.get(key) ?? create();
-  map.set(key, value);
-  return value;
 }
 
 /** Rounds to two decimals and drops the leading zero. */

@@ -5,7 +5,6 @@ import { handledCallsFamily, listPossibleErrors, rejectionKinds } from '../model
 import { sumSeries } from '../model/sample/series-index.ts';
 import { countActiveLeases } from '../model/view/leases.ts';
 import type { ClusterView } from '../model/view/view.ts';
-import { getOrCreate } from '../util/collections.ts';
 import { formatDuration, formatInteger, formatPerSecond, formatTimes, joinNames, plural } from '../util/format.ts';
 import { sum, sumBy } from '../util/math.ts';
 import type { Conclusion } from './diagnostic.ts';
@@ -124,7 +123,7 @@ export function createRejectionTally() {
       const hasRoom = groups.size < maxGroups || groups.has(JSON.stringify([message, origin.user, origin.resource]));
       const { user, resource } = hasRoom ? origin : { user: undefined, resource: undefined };
       const name = JSON.stringify([message, user, resource]);
-      const { count, last } = getOrCreate(groups, name, () => ({ message, user, resource, count: 0, last: at }));
+      const { count, last } = groups.getOrInsertComputed(name, () => ({ message, user, resource, count: 0, last: at }));
       groups.set(name, { message, user, resource, count: count + 1, last: at ?? last });
     },
     groups: (): readonly LoggedRejection[] => [...groups.values()].toSorted((a, b) => b.count - a.count),

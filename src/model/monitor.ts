@@ -1,4 +1,3 @@
-import { getOrCreate } from '../util/collections.ts';
 import { type AlertDelay, getAlertDelay, markPending } from './alerts/alert-delay.ts';
 import { createAlertTracker } from './alerts/alerts.ts';
 import { deriveEvents, toClockStepEvent } from './alerts/event-log.ts';
@@ -175,7 +174,7 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
     // Successive timelines share most of their entries.
     const shifted = new Map<TimelineEntry, TimelineEntry>();
     const shiftEntry = (entry: TimelineEntry) =>
-      getOrCreate(shifted, entry, () => ({ ...shiftTimes(entry, ms), events: shiftAll(entry.events) }));
+      shifted.getOrInsertComputed(entry, () => ({ ...shiftTimes(entry, ms), events: shiftAll(entry.events) }));
     alerts.shiftClock(ms);
     alertLists.rewrite((stored) => alertStore.add(shiftAll(alertStore.read(stored))));
     endedCauses.rewrite(shiftAll);

@@ -3,7 +3,6 @@ import { Resolver, lookup as systemLookup } from 'node:dns/promises';
 import { readFileSync } from 'node:fs';
 import { isIP, type LookupFunction } from 'node:net';
 import { hostname, networkInterfaces } from 'node:os';
-import { getOrCreate } from '../util/collections.ts';
 import { createErrnoError } from './errno.ts';
 import { tryOr } from './try-or.ts';
 
@@ -134,7 +133,7 @@ function resolveWithSystem(name: string): Promise<LookupAddress[]> {
     await previous?.catch(() => undefined);
     return systemLookup(name, { all: true });
   };
-  return getOrCreate(pendingLookups, name, () => lookUp().finally(() => pendingLookups.delete(name)));
+  return pendingLookups.getOrInsertComputed(name, () => lookUp().finally(() => pendingLookups.delete(name)));
 }
 
 /** Lists loopback last. Returns none if a sandbox forbids the netlink socket that this needs. */

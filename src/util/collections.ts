@@ -1,18 +1,3 @@
-type Store<Key, Value> = {
-  has(key: Key): boolean;
-  get(key: Key): Value | undefined;
-  set(key: Key, value: Value): unknown;
-};
-
-/** Returns the value for a key in a Map or WeakMap, after creating and storing it if it is missing. */
-export function getOrCreate<Key, Value>(store: Store<Key, Value>, key: Key, create: () => Value): Value {
-  const found = store.get(key);
-  if (found !== undefined || store.has(key)) return found as Value;
-  const created = create();
-  store.set(key, created);
-  return created;
-}
-
 /**
  * Memoizes a function for its last `maxSize` distinct arguments. Prefer it to a WeakMap if only recent keys are looked
  * up again but old ones stay alive, as samples do in the history.

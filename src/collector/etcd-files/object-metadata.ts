@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../util/collections.ts';
 import { decodeUtf8, type FieldValue, forEachField, readNumberField, readStringField } from './protobuf-fields.ts';
 
 /** An ObjectMeta with its JSON field names. Unset fields are omitted. */
@@ -82,7 +81,7 @@ function readFields(bytes: Uint8Array, fields: MessageSchema): Record<string, un
     const field = fields[number];
     const decoded = field?.read(value);
     if (field === undefined || decoded === undefined) return;
-    getOrCreate(valuesByName, field.name, () => []).push(decoded);
+    valuesByName.getOrInsert(field.name, []).push(decoded);
   });
   return Object.fromEntries(
     Object.values(fields).flatMap(({ name, as }) => {

@@ -4,7 +4,6 @@ import type { NextStartSample } from '../../model/sample/next-start.ts';
 import type { ClusterSample, MemberSample, StartFlags } from '../../model/sample/sample.ts';
 import { listHangs } from '../../system/guarded-fs/guarded-fs.ts';
 import { shorten } from '../../text/shorten.ts';
-import { getOrCreate } from '../../util/collections.ts';
 import { isDue } from '../../util/time.ts';
 import { openHost } from '../discovery/host-files.ts';
 import { hasNoAddress } from '../discovery/visibility.ts';
@@ -63,7 +62,7 @@ export function createLocalHosts(connection: Partial<LocalConnection>, addNode?:
   let devices: readonly string[] | undefined;
   let lastMachine: HostSample | undefined;
 
-  const getCache = (run: LocalRun): RunCache => getOrCreate(caches, run, () => ({}));
+  const getCache = (run: LocalRun): RunCache => caches.getOrInsertComputed(run, () => ({}));
 
   const watchSpace = (id: string, run: LocalRun) => {
     const readSpace = createSpaceReader();

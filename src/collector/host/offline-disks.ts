@@ -3,7 +3,7 @@ import type { HostSample } from '../../model/sample/host-sample.ts';
 import type { NextStartSample } from '../../model/sample/next-start.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
 import { waitAtMost } from '../../system/deadline.ts';
-import { dropUnlistedIds, getOrCreate } from '../../util/collections.ts';
+import { dropUnlistedIds } from '../../util/collections.ts';
 import { isDue } from '../../util/time.ts';
 import type { HostFiles } from '../discovery/host-files.ts';
 import { type LocalConnection, toDataLocation } from '../wal/local-connection.ts';
@@ -63,7 +63,7 @@ export function createOfflineDisks(
     }
     // A member that serves metrics without a local process is remote, unless it has just exited.
     if (member.metrics !== undefined && !locations.has(id) && !usageById.get(id)?.get()) return member;
-    const usage = getOrCreate(usageById, id, () => watchDisk(id));
+    const usage = usageById.getOrInsertComputed(id, () => watchDisk(id));
     await usage.refresh(sample);
     const host = usage.get();
     return host === undefined ? member : { ...member, host: { ...host, ...member.host } };

@@ -1,6 +1,5 @@
 import type { FamilyDeclarations } from '../../model/metrics/families.ts';
 import type { PageShape } from '../../model/sample/metric-set.ts';
-import { getOrCreate } from '../../util/collections.ts';
 import { releasePage } from '../transport/page-buffers.ts';
 import { createHttpPageReader, type HttpPageOptions } from '../transport/page-reader.ts';
 import { parseMetrics } from './parse-metrics.ts';
@@ -49,6 +48,6 @@ export function parseDeclarations(page: Buffer): FamilyDeclarations {
   const declared = new Map<string, Record<string, string>>();
   const comments = page.toString().matchAll(/^# (HELP|TYPE) ([\w:]+) ?(.{0,500})/gm);
   for (const [, keyword = '', name = '', text = ''] of comments)
-    getOrCreate(declared, name, (): Record<string, string> => ({}))[keyword.toLowerCase()] = text.trim();
+    declared.getOrInsertComputed(name, (): Record<string, string> => ({}))[keyword.toLowerCase()] = text.trim();
   return declared;
 }

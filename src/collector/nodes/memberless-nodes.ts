@@ -2,7 +2,6 @@ import { isIP } from 'node:net';
 import type { MemberlessNode, RoleNodes } from '../../model/sample/kubernetes-sample.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
 import { getUrlPort, isLoopback, joinHostPort } from '../../util/address.ts';
-import { getOrCreate } from '../../util/collections.ts';
 import {
   parseLeaseRenewal,
   parseNodeAddresses,
@@ -27,7 +26,7 @@ export function createMemberlessNodes(prefix: string, probe: EtcdProbe) {
   const probes = new Map<string, ProbeState>();
 
   const probeIfDue = async (name: string, urls: readonly URL[], mono: number) => {
-    const state = getOrCreate(probes, name, (): ProbeState => ({ dueAt: mono }));
+    const state = probes.getOrInsertComputed(name, (): ProbeState => ({ dueAt: mono }));
     if (mono < state.dueAt) return;
     state.dueAt = mono + probePauseMs;
     const results = await Promise.all(urls.map((url) => probe(url).catch(() => false)));

@@ -1,7 +1,6 @@
 import type { MemberNode } from '../../model/sample/kubernetes-sample.ts';
 import { waitAtMost } from '../../system/deadline.ts';
 import { shorten } from '../../text/shorten.ts';
-import { getOrCreate } from '../../util/collections.ts';
 import { hourMs } from '../../util/time.ts';
 import { type NodeState, type PodState, parsePodState } from '../etcd-files/kubernetes-objects.ts';
 import { decodeUtf8 } from '../etcd-files/protobuf-fields.ts';
@@ -60,7 +59,7 @@ export function createNodePods(prefix: string, budget = podScanBudget) {
   let now = 0;
   let keepUntil = 0;
 
-  const getPods = (node: string) => getOrCreate(known, node, () => new Map<string, KnownPod>());
+  const getPods = (node: string) => known.getOrInsertComputed(node, () => new Map<string, KnownPod>());
 
   /** Stores a pod as etcd has it now, at the end of the queue for rereads. */
   const confirm = (key: string, pod: PodState, revision: bigint | undefined): void => {
@@ -94,7 +93,7 @@ export function createNodePods(prefix: string, budget = podScanBudget) {
   const updateDrains = (cordoned: PodUpdate['cordoned'], wal: PodUpdate['wal']): void => {
     const earlier = new Set(drains.keys());
     for (const node of earlier) if (!cordoned.has(node)) drains.delete(node);
-    for (const [node, { cordonedAt = now }] of cordoned) getOrCreate(drains, node, () => ({ cordonedAt }));
+    for (const [node, { cordonedAt = now }] of cordoned) drains.getOrInsertComputed(node, () => ({ cordonedAt }));
     for (const [node, drain] of drains) {
       const isUsable = latest?.isCurrent && latest.nodes.has(node) && !latest.scan.getProgress()?.problem;
       // The WAL is read before the nodes, so it has all writes up to a cordon only in the next sample.

@@ -5,7 +5,6 @@ import { hostCounters, hostGauges } from '../../model/sample/host-sample.ts';
 import type { MetricSet, PageShape } from '../../model/sample/metric-set.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
 import { redactUrls } from '../../text/clean.ts';
-import { getOrCreate } from '../../util/collections.ts';
 import { internPageShape } from '../metrics/parse-metrics.ts';
 import { fromRecordedSample, sampleSchema, seriesKeySchema, toRecordedSample } from '../recording/recording-format.ts';
 import { EtcdError } from '../transport/etcd-error.ts';
@@ -65,7 +64,7 @@ function canComputeRates(before: ClusterSample, after: ClusterSample): boolean {
 
 function toPageBody(samples: readonly ClusterSample[]) {
   const shapes = new Map<PageShape, number>();
-  const shapeId = ({ shape }: MetricSet): number => getOrCreate(shapes, shape, () => shapes.size);
+  const shapeId = ({ shape }: MetricSet): number => shapes.getOrInsertComputed(shape, () => shapes.size);
   const recorded = samples.map((sample) => toRecordedSample(sample, shapeId));
   return { shapes: [...shapes.keys()].map(({ keys }) => keys), samples: recorded };
 }

@@ -5,7 +5,7 @@ import { waitAtMost } from '../../system/deadline.ts';
 import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { isLoopback } from '../../util/address.ts';
-import { dropUnlistedIds, getOrCreate } from '../../util/collections.ts';
+import { dropUnlistedIds } from '../../util/collections.ts';
 import type { Connection } from '../transport/connection.ts';
 import { EtcdError } from '../transport/etcd-error.ts';
 import type { ListedMember } from '../transport/grpc/etcd-client.ts';
@@ -89,7 +89,7 @@ export function createPeerHosts({ pages, listUrls }: Pick<PeerDaemonAccess, 'pag
   const fetchHost = async (member: MemberSample, clusterId: string) => {
     const url = findUrl(member);
     if (url === undefined) return;
-    const peer = getOrCreate(peers, member.id, createPeer);
+    const peer = peers.getOrInsertComputed(member.id, createPeer);
     if (performance.now() < peer.retryAt) return;
     peer.retryAt = Number.POSITIVE_INFINITY;
     peer.host = await peer.daemon

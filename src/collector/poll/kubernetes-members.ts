@@ -4,7 +4,6 @@ import { findPageMemberId } from '../../model/sample/metric-set.ts';
 import type { ClusterSample, MemberSample, MetricsSample, SampleError } from '../../model/sample/sample.ts';
 import { sumSeries } from '../../model/sample/series-index.ts';
 import { waitAtMost } from '../../system/deadline.ts';
-import { getOrCreate } from '../../util/collections.ts';
 import type { EtcdNode } from '../kubernetes/etcd-nodes.ts';
 import { getLogin } from '../kubernetes/login.ts';
 import { getRetryDelayMs, type Tunnel } from '../kubernetes/tunnel.ts';
@@ -111,7 +110,7 @@ function watchNodes(options: TunnelsOptions, context: string) {
 
   function storeNodes(nodes: readonly EtcdNode[]): void {
     for (const node of nodes) {
-      const state = getOrCreate(states, node.name, () => addNode(node));
+      const state = states.getOrInsertComputed(node.name, () => addNode(node));
       state.node = { ...state.node, ...node };
     }
     refreshAt = performance.now() + refreshEveryMs;

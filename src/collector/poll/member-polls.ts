@@ -1,6 +1,5 @@
 import type { MemberSample } from '../../model/sample/sample.ts';
 import { getRemainingMs, waitAtMost } from '../../system/deadline.ts';
-import { getOrCreate } from '../../util/collections.ts';
 import type { Scraper } from '../metrics/scrape.ts';
 import type { PeerDaemonAccess } from '../peer-daemons/peer-daemons.ts';
 import { toEndpointKey } from '../transport/endpoint.ts';
@@ -44,7 +43,7 @@ export function createMemberPolls(context: MemberPollsContext) {
   const client = (endpoint: string): EtcdClient => {
     const key = toEndpointKey(endpoint);
     used.add(key);
-    return getOrCreate(clients, key, () => createEtcdClient(endpoint, clientContext));
+    return clients.getOrInsertComputed(key, () => createEtcdClient(endpoint, clientContext));
   };
 
   const openPoll = (id: string): MemberPoll => {
@@ -67,7 +66,7 @@ export function createMemberPolls(context: MemberPollsContext) {
   const rounds = createPollRounds(async (member, deadlineAt) => {
     const pinned = shared.getPinned(member.id);
     const addresses = pinned === undefined ? context.privatePorts.listAddresses(member) : [pinned.endpoint];
-    const memberPoll = getOrCreate(polls, member.id, () => openPoll(member.id));
+    const memberPoll = polls.getOrInsertComputed(member.id, () => openPoll(member.id));
     const request = { member, clusterId: cluster.clusterId() ?? '', addresses, deadlineAt };
     const sample = await memberPoll.poll({ ...request, isPrivate: context.privatePorts.isPrivate(member) });
     context.privatePorts.recordPoll(sample);

@@ -3,7 +3,6 @@ import { isLearner, seesLeader } from '../../model/sample/access.ts';
 import { findHighestStatus, findLeaderSample } from '../../model/sample/raft-status.ts';
 import type { ClusterSample, LinearizableSample, MemberSample } from '../../model/sample/sample.ts';
 import { waitAtMost } from '../../system/deadline.ts';
-import { getOrCreate } from '../../util/collections.ts';
 import { EtcdError, toSampleError } from '../transport/etcd-error.ts';
 import type { EtcdClient, KeyWithValue } from '../transport/grpc/etcd-client.ts';
 import { grpcCodes } from '../transport/grpc/grpc-call.ts';
@@ -55,7 +54,7 @@ const slowApplySeconds = 0.08;
  */
 export function createMemberReads({ deadlineMs, waitsForResult, signal }: ReadOptions) {
   const members = new Map<string, MemberReads>();
-  const getReads = (id: string) => getOrCreate(members, id, (): MemberReads => ({ slowCount: 0 }));
+  const getReads = (id: string) => members.getOrInsertComputed(id, (): MemberReads => ({ slowCount: 0 }));
   const maxWaitMs = waitsForResult ? 2 * deadlineMs : overdueMs;
   let lastLock: { readonly clusterId: string | undefined; readonly lock: StoredLock } | undefined;
 

@@ -3,7 +3,6 @@ import type { ErrorKind, MemberSample, MetricsSample, SampleError } from '../../
 import { sumSeries } from '../../model/sample/series-index.ts';
 import { getRemainingMs, hasTimeLeft } from '../../system/deadline.ts';
 import { isLoopback } from '../../util/address.ts';
-import { getOrCreate } from '../../util/collections.ts';
 import type { Scraper } from '../metrics/scrape.ts';
 import type { PeerMetrics } from '../peer-daemons/peer-metrics.ts';
 import { EtcdError, toSampleError } from '../transport/etcd-error.ts';
@@ -188,7 +187,7 @@ export function createMetricsOnlyReader(scraper: Scraper) {
     statusError: SampleError | undefined,
     deadlineAt: number,
   ): Promise<MemberSample> => {
-    const source = getOrCreate(sources, id, () => createMetricsSource(scraper));
+    const source = sources.getOrInsertComputed(id, () => createMetricsSource(scraper));
     const isUp = Promise.resolve(false);
     const request = { id, clusterId: '', directUrls: () => [url], daemonUrls: () => [], isUp, deadlineAt };
     const read = await source.read(request);

@@ -7,7 +7,6 @@ import { getRemainingMs, waitAtMost } from '../../system/deadline.ts';
 import { listLocalAddresses, resolveHostName } from '../../system/host-addresses.ts';
 import { shortenAll } from '../../text/shorten.ts';
 import { getUrlPort, isLoopback, parseUrlHost, stripBrackets } from '../../util/address.ts';
-import { getOrCreate } from '../../util/collections.ts';
 import { clamp } from '../../util/math.ts';
 import { openKernelFiles } from '../host/kernel-files.ts';
 import { findStoppedListener } from '../host/member-process.ts';
@@ -63,7 +62,7 @@ export function createPeerPorts(connection: LocalConnection, signal: AbortSignal
   const runIfDue = async (probe: PeerProbe, sample: ClusterSample): Promise<void> => {
     const now = performance.now();
     const dueAt = isFirst ? now : now + initialDelayMs[probe.reason];
-    const state = getOrCreate(states, toProbeKey(probe), (): ProbeState => ({ since: now, dueAt }));
+    const state = states.getOrInsertComputed(toProbeKey(probe), (): ProbeState => ({ since: now, dueAt }));
     if (state.isRunning || now < state.dueAt) return;
     state.isRunning = true;
     const clientWait = isFirst ? clientWaitMs.first : clientWaitMs.later;

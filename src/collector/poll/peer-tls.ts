@@ -4,7 +4,7 @@ import type { PeerTlsSample } from '../../model/sample/peer-port-sample.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
 import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { isLoopback, stripBrackets } from '../../util/address.ts';
-import { dropUnlistedIds, getOrCreate } from '../../util/collections.ts';
+import { dropUnlistedIds } from '../../util/collections.ts';
 import { hourMs } from '../../util/time.ts';
 import type { Connection } from '../transport/connection.ts';
 import { describeCertificate } from '../transport/peer-certificate.ts';
@@ -48,7 +48,7 @@ export function createPeerTls({ dialTimeoutMs, tls }: Pick<Connection, 'dialTime
       if ((member.status === undefined && !isWitnessed(member)) || !member.peerUrls[0]?.startsWith('https:'))
         return member;
       const create = (): Probe => ({ result: { at, state: 'pending' }, startedMono: Number.NEGATIVE_INFINITY });
-      return { ...member, peerTls: getOrCreate(probes, member.id, create).result };
+      return { ...member, peerTls: probes.getOrInsertComputed(member.id, create).result };
     });
     const isAtRisk = members.some((member) =>
       [at, at + lookAheadMs].some((time) => findLatentCertificateFaults(member, members, time).length > 0),

@@ -2,7 +2,6 @@ import { isRefusal } from '../../model/sample/access.ts';
 import { advertisesLoopback, areAllOnLoopback, isLoopbackUrl } from '../../model/sample/client-urls.ts';
 import type { MemberSample, SampleError } from '../../model/sample/sample.ts';
 import { waitAtMost } from '../../system/deadline.ts';
-import { getOrCreate } from '../../util/collections.ts';
 import { toSampleError } from '../transport/etcd-error.ts';
 import type { EtcdClient, ListedMember } from '../transport/grpc/etcd-client.ts';
 import type { KnownCluster } from './known-cluster.ts';
@@ -44,7 +43,8 @@ export function createPrivatePorts(cluster: KnownCluster, isByDistribution: bool
     testLocalMember: async (client: (endpoint: string) => EtcdClient): Promise<void> => {
       const members = cluster.members();
       if (isByDistribution || members.length < 2 || !areAllOnLoopback(members)) return;
-      const start = (member: ListedMember) => getOrCreate(tests, toKey(member), () => testAddress(member, client));
+      const start = (member: ListedMember) =>
+        tests.getOrInsertComputed(toKey(member), () => testAddress(member, client));
       await waitAtMost(Promise.all(members.filter(isLocal).map(start)), waitMs);
     },
     recordPoll: (member: MemberSample): void => {

@@ -4,7 +4,6 @@ import type { MemberSample, MetricsSample, SampleError } from '../../model/sampl
 import { getRemainingMs, waitAtMost } from '../../system/deadline.ts';
 import { isReadable } from '../../system/regular-file.ts';
 import { isLoopback, stripBrackets } from '../../util/address.ts';
-import { getOrCreate } from '../../util/collections.ts';
 import type { EtcdNode } from '../kubernetes/etcd-nodes.ts';
 import type { Tunnel } from '../kubernetes/tunnel.ts';
 import type { Tunnels, TunnelsOptions } from '../kubernetes/tunnels.ts';
@@ -71,7 +70,7 @@ export function createTunnelMetrics(options: TunnelsOptions, openWaitMs: number,
 
   /** Returns a promise if it starts to open a tunnel for a member that responds. */
   function update(member: MemberSample): Promise<void> | undefined {
-    const state = getOrCreate(states, member.id, (): MemberState => ({ failures: 0 }));
+    const state = states.getOrInsertComputed(member.id, (): MemberState => ({ failures: 0 }));
     const isUp = member.status !== undefined || isStatusDenied(member);
     const isBack = isUp && state.downSince !== undefined;
     state.downSince = isUp ? undefined : (state.downSince ?? round.startedAt);

@@ -10,7 +10,7 @@ import {
 } from '../../model/sample/peer-link-state.ts';
 import type { ErrorKind, MemberSample, SampleError } from '../../model/sample/sample.ts';
 import { waitAtMost } from '../../system/deadline.ts';
-import { dropUnlistedIds, getOrCreate } from '../../util/collections.ts';
+import { dropUnlistedIds } from '../../util/collections.ts';
 import type { Scraper } from '../metrics/scrape.ts';
 import { toEndpointKey } from '../transport/endpoint.ts';
 import { retryOnReset } from '../transport/etcd-error.ts';
@@ -78,7 +78,7 @@ export function createAddressChecker(context: Context) {
     members: readonly MemberSample[],
     checkQuorum: () => Promise<boolean>,
   ) => {
-    const outage = getOrCreate(outages, member.id, (): Outage => ({}));
+    const outage = outages.getOrInsertComputed(member.id, (): Outage => ({}));
     outage.firstError ??= member.statusError;
     const now = performance.now();
     if (hasNewSendFailures(member.id, outage.previousMembers ?? [], members)) outage.sendFailedMono = now;

@@ -4,7 +4,6 @@ import type { ClusterSample, Mark } from '../../model/sample/sample.ts';
 import { createWriteQueue } from '../../system/guarded-fs/write-queue.ts';
 import { formatJson } from '../../text/clean.ts';
 import { describeWriteError } from '../../text/errors.ts';
-import { getOrCreate } from '../../util/collections.ts';
 import { plural } from '../../util/format.ts';
 import { recordingFormat, toRecordedSample } from './recording-format.ts';
 import { openRotatingFile } from './rotating-file.ts';
@@ -130,7 +129,7 @@ export function formatRecording(samples: readonly ClusterSample[]): string {
 
 /** Writes the keys of a metrics page the first time that a file needs them. */
 const getShapeId = (shapes: Map<PageShape, number>, { shape }: MetricSet, writeLine: (line: object) => void): number =>
-  getOrCreate(shapes, shape, () => {
+  shapes.getOrInsertComputed(shape, () => {
     writeLine({ shape: shapes.size, keys: shape.keys });
     return shapes.size;
   });

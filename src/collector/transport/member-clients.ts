@@ -2,7 +2,6 @@ import { getApiEndpoint } from '../../model/commands/endpoint.ts';
 import { isOutOfReach } from '../../model/sample/access.ts';
 import { explainOutOfReach } from '../../model/view/members/members.ts';
 import type { ClusterView } from '../../model/view/view.ts';
-import { getOrCreate } from '../../util/collections.ts';
 import type { Connection } from './connection.ts';
 import { toEndpointKey } from './endpoint.ts';
 import { EtcdError } from './etcd-error.ts';
@@ -43,7 +42,7 @@ export function createMemberClients(initialView: KnownMembers, connection: Conne
       openClients.push(client);
       return client;
     };
-    return (memberId: string) => getOrCreate(clients, memberId, () => openClient(memberId));
+    return (memberId: string) => clients.getOrInsertComputed(memberId, () => openClient(memberId));
   };
   return {
     client: perMember(createEtcdClient),

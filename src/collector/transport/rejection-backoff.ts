@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../util/collections.ts';
 import { clamp } from '../../util/math.ts';
 import { EtcdError } from './etcd-error.ts';
 import { speaksTls } from './server-hello.ts';
@@ -29,7 +28,7 @@ const pauseMs = { min: 4000, max: 20_000 };
 export function createRejectionBackoff(store: TlsStore, dialTimeoutMs: number): RejectionBackoff {
   const byOrigin = new Map<string, Rejections>();
   const getRejections = ({ origin }: URL): Rejections =>
-    getOrCreate(byOrigin, origin, () => ({ tls: store.current(), since: performance.now(), count: 0 }));
+    byOrigin.getOrInsertComputed(origin, () => ({ tls: store.current(), since: performance.now(), count: 0 }));
 
   return {
     async admit(url, signal) {

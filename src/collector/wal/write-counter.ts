@@ -10,7 +10,6 @@ import {
 } from '../../model/sample/writes-sample.ts';
 import { maskKey } from '../../text/key-mask.ts';
 import { shorten } from '../../text/shorten.ts';
-import { getOrCreate } from '../../util/collections.ts';
 import { createAuthorFinder } from '../etcd-files/authorship.ts';
 import { type KeyScope, parseKeyScope } from '../etcd-files/keys.ts';
 import { parseNodeState } from '../etcd-files/kubernetes-objects.ts';
@@ -61,7 +60,15 @@ export function createWriteCounter(skipNodes = false, isServerName?: IsServerNam
 
   const getRow = (scope: KeyScope, writer: string | undefined, owner: string | undefined): WriterTotals => {
     const id = `${scope.resource}\n${scope.namespace ?? ''}\n${writer ?? ''}`;
-    const row = getOrCreate(rows, id, () => ({ scope, writer, owner, puts: 0, deletes: 0, bytes: 0, keys: new Map() }));
+    const row = rows.getOrInsertComputed(id, () => ({
+      scope,
+      writer,
+      owner,
+      puts: 0,
+      deletes: 0,
+      bytes: 0,
+      keys: new Map(),
+    }));
     row.owner = findCommonOwner(row.owner, owner);
     return row;
   };

@@ -2,7 +2,6 @@ import { compareSeverity } from '../../model/core/severity.ts';
 import type { LoggedWarning } from '../../model/sample/log-sample.ts';
 import { quoteLogText } from '../../text/redact-log.ts';
 import { shorten } from '../../text/shorten.ts';
-import { getOrCreate } from '../../util/collections.ts';
 import { formatExitLine, getMessageWithError } from '../server-log/format-line.ts';
 import { createKindResolver } from '../server-log/line-stats.ts';
 import type { LogLine } from '../server-log/parse/log-entry.ts';
@@ -42,7 +41,7 @@ export function createWarningTally(memberId: string | undefined): WarningTally {
     const pattern = line.program === undefined ? matchLogPattern(line) : undefined;
     // Lines about requests contain keys.
     if (pattern === undefined || pattern.severity === 'info' || line.at === undefined || parseSlowRequest(line)) return;
-    const group = getOrCreate(groups, resolveKind(pattern, line), () => ({ line, occurrences: [] }));
+    const group = groups.getOrInsertComputed(resolveKind(pattern, line), () => ({ line, occurrences: [] }));
     group.line = line;
     group.occurrences.push({ at: line.at, part });
   }

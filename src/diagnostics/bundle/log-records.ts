@@ -1,6 +1,5 @@
 import { formatJson } from '../../text/clean.ts';
 import { isSecretName, redactLogText } from '../../text/redact-log.ts';
-import { getOrCreate } from '../../util/collections.ts';
 import { formatIsoTime } from '../../util/time.ts';
 import { toMilestone } from '../server-log/lifecycle.ts';
 import type { LogLine } from '../server-log/parse/log-entry.ts';
@@ -20,7 +19,7 @@ const maxCacheSize = 2000;
 
 function redact(text: string): string {
   if (cache.size >= maxCacheSize) cache.clear();
-  return getOrCreate(cache, text, () => redactLogText(text));
+  return cache.getOrInsertComputed(text, () => redactLogText(text));
 }
 
 /** Returns undefined for a debug line that the reader ignores. Those have every request. */

@@ -6,7 +6,7 @@ import type { ClusterSample } from '../../model/sample/sample.ts';
 import { readInputBytes } from '../../system/input/input-files.ts';
 import { decodeText } from '../../system/input/text.ts';
 import { errorMessage, UsageError } from '../../text/errors.ts';
-import { dropLightestEntries, getOrCreate } from '../../util/collections.ts';
+import { dropLightestEntries } from '../../util/collections.ts';
 import { type KeyspaceBaseline, parseKeyspaceBaseline } from './baseline.ts';
 
 const maxResources = 4000;
@@ -52,7 +52,7 @@ async function readRecording(path: string): Promise<KeyspaceBaseline> {
     if (last === undefined || sample.members.some(({ metrics }) => metrics !== undefined)) last = sample;
     seconds += sample.writes?.seconds ?? 0;
     for (const { resource, puts, deletes } of sample.writes?.writers ?? []) {
-      const totals = getOrCreate(written, resource, () => ({ puts: 0, deletes: 0 }));
+      const totals = written.getOrInsertComputed(resource, () => ({ puts: 0, deletes: 0 }));
       totals.puts += puts;
       totals.deletes += deletes;
       dropLightestEntries(written, maxResources, (entry) => entry.puts + entry.deletes);

@@ -1,6 +1,5 @@
 import { decisiveMessage, etcdMessage } from '../../inspect/model/about-etcd.ts';
 import { etcdErrors } from '../../model/core/etcd-errors.ts';
-import { getOrCreate } from '../../util/collections.ts';
 import { startupMs } from './lifecycle.ts';
 import { addLineStats, type KindResolver, type LineStats, toLineStats } from './line-stats.ts';
 import {
@@ -56,8 +55,7 @@ export function createClientLog(resolveKind: KindResolver) {
       // The rows of an unknown program count less, so they must not merge with those of its host's known ones.
       const name = isKnownClient(line.program) || line.program === unknownClient.name ? origin : `${origin} other`;
       const key = tallies.size < maxClients || tallies.has(name) ? name : '';
-      const tally = getOrCreate(
-        tallies,
+      const tally = tallies.getOrInsertComputed(
         key,
         (): ClientTally => ({ kinds: new Map(), connections: [], pending: [], services: new Map() }),
       );
@@ -91,7 +89,7 @@ const quotedKinds = new Map<string, LogKind>();
 /** Quotes have their own rows. A single one counts, and without a timestamp it cannot be attributed to a start. */
 function toQuotedKind({ minCount, isTransient, ...kind }: LogKind, { message }: LogLine): LogKind {
   const isCritical = decisiveMessage.test(message) || (kind.severity === 'critical' && !isTransient);
-  return getOrCreate(quotedKinds, `${kind.id} ${isCritical}`, () => ({
+  return quotedKinds.getOrInsertComputed(`${kind.id} ${isCritical}`, () => ({
     ...kind,
     severity: isCritical ? 'critical' : 'warning',
   }));
@@ -121,7 +119,7 @@ function outweighsOwnLog(kind: LogKind, { example }: LineStats, etcdLogs: readon
 const isExit = ({ level, fields }: LogLine): boolean => level === 'fatal' || fields.systemd === 'failure';
 
 const getService = ({ services }: ClientTally, program: string | undefined): ServiceState =>
-  getOrCreate(services, program, () => ({ stops: [], starts: [] }));
+  services.getOrInsertComputed(program, () => ({ stops: [], starts: [] }));
 
 function trackService(service: ServiceState, line: LogLine): void {
   const { at = 0, fields, message } = line;

@@ -1,5 +1,4 @@
 import { isCommandLine } from '../../inspect/saved/line-kinds.ts';
-import { getOrCreate } from '../../util/collections.ts';
 import { sumBy } from '../../util/math.ts';
 import { readMemberId } from './members.ts';
 import type { LogLine, ServerLogEntry } from './parse/log-entry.ts';
@@ -79,7 +78,7 @@ export function createClockCorrector<Entry>(emit: (entry: Entry, at: number | un
 
   const track = ({ clock: name, isOneHost }: ClockReading, line: LogLine, at: number): void => {
     if (clocks.size >= maxClocks && !clocks.has(name)) return;
-    const clock = getOrCreate(clocks, name, () => createClock(isOneHost));
+    const clock = clocks.getOrInsertComputed(name, () => createClock(isOneHost));
     const isSeparate = hasPrompt || seen.get(at) === line.message.length;
     if (held !== undefined && !seen.has(at)) seen.set(at, line.message.length);
     const edge = readEdge(line, at, index);

@@ -3,7 +3,6 @@ import { canSeeProcesses } from '../../collector/discovery/visibility.ts';
 import { openHostWithProc } from '../../collector/host/kernel-files.ts';
 import { readProcessStart } from '../../collector/host/process-stats.ts';
 import { getDistributionProfile } from '../../model/commands/distributions.ts';
-import { getOrCreate } from '../../util/collections.ts';
 import { plural } from '../../util/format.ts';
 import type { EtcdLocation, Progress } from '../diagnostic.ts';
 import { readsClientLogs } from '../diagnostic.ts';
@@ -73,7 +72,7 @@ export const slowApiServerKind: LogKind = {
 /** Reads the specified files, or else all local logs. Returns undefined if canceled. */
 export async function* readLogEvidence(options: LogReadOptions): AsyncGenerator<Progress, LogEvidence | undefined> {
   const tallies = new Map<LogWriter, MemberTally>();
-  const getTally = (writer: LogWriter) => getOrCreate(tallies, writer, createMemberTally);
+  const getTally = (writer: LogWriter) => tallies.getOrInsertComputed(writer, createMemberTally);
   const resolveKind = createKindResolver();
   const clientLog = createClientLog(createKindResolver());
   const hostLog = createHostLog();

@@ -1,5 +1,4 @@
 import { quoteLogText } from '../../text/redact-log.ts';
-import { getOrCreate } from '../../util/collections.ts';
 import { getMessageWithError } from './format-line.ts';
 import type { LogLine } from './parse/log-entry.ts';
 import type { LogKind } from './patterns/log-pattern.ts';
@@ -47,11 +46,11 @@ export function createKindResolver(): KindResolver {
   const kinds = new Map<LogKind, Map<string, LogKind>>();
   return (pattern, line) => {
     if (!pattern.isFallback) return pattern;
-    const byMessage = getOrCreate(kinds, pattern, () => new Map<string, LogKind>());
+    const byMessage = kinds.getOrInsertComputed(pattern, () => new Map<string, LogKind>());
     const text = line.level === 'error' ? getMessageWithError(line) : line.message;
     const key = byMessage.has(text) ? text : text.replace(/request ".*"|[0-9a-f]{8,}|\d+|token:? \S+/g, '0');
     if (byMessage.size >= maxMessages) return byMessage.get(key) ?? pattern;
-    return getOrCreate(byMessage, key, () => ({ ...pattern, title: `"${formatLineTitle(line)}"` }));
+    return byMessage.getOrInsertComputed(key, () => ({ ...pattern, title: `"${formatLineTitle(line)}"` }));
   };
 }
 

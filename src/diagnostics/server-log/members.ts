@@ -1,4 +1,4 @@
-import { getOrCreate, incrementCount } from '../../util/collections.ts';
+import { incrementCount } from '../../util/collections.ts';
 import { copyString } from './parse/line-meta.ts';
 import type { LogLine } from './parse/log-entry.ts';
 
@@ -56,7 +56,7 @@ export function createMemberTracker() {
     /** Returns the writer of an etcd line. Without `line`, returns the origin's current writer. */
     getWriter(from: string, line?: LogLine): LogWriter {
       const origin = current.size < maxWriters || current.has(from) ? from : 'others';
-      const previous = getOrCreate(current, origin, () => create(origin));
+      const previous = current.getOrInsertComputed(origin, () => create(origin));
       if (line === undefined) return previous;
       const { fields, message } = line;
       const start = message.startsWith('etcdserver: ') ? legacyStart.exec(message) : null;

@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../util/collections.ts';
 import { getMessageWithError, getPeerId } from './format-line.ts';
 import { copyString } from './parse/line-meta.ts';
 import type { LogLine } from './parse/log-entry.ts';
@@ -75,7 +74,7 @@ const isLater = (a: TermTime, b: TermTime | undefined): boolean =>
 
 function notePeer({ peers }: RaftState, id: string, event: PeerEvent, at: number): PeerState | undefined {
   if (peers.size >= maxPeers && !peers.has(id)) return undefined;
-  const peer = getOrCreate(peers, id, (): PeerState => ({}));
+  const peer = peers.getOrInsertComputed(id, (): PeerState => ({}));
   peer[event] = Math.max(peer[event] ?? 0, at);
   return peer;
 }

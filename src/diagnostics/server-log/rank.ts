@@ -1,5 +1,4 @@
 import { compareSeverity, type Severity } from '../../model/core/severity.ts';
-import { getOrCreate } from '../../util/collections.ts';
 import { sumBy } from '../../util/math.ts';
 import { exitKinds } from './exits.ts';
 import { formatLineTitle, type LineStats } from './line-stats.ts';
@@ -32,7 +31,7 @@ export function rankRows<Row extends RankedRow>(unranked: readonly Row[]): Row[]
   const problems = rows.filter(({ severity }) => severity !== 'info');
   const ranks = new Map<Row, Rank>();
   const getRank = (row: Row): Rank =>
-    getOrCreate(ranks, row, () => {
+    ranks.getOrInsertComputed(row, () => {
       const effects = problems.filter((effect) => row.severity !== 'info' && canCause(row, effect)).map(getRank);
       return {
         isFinalExit: [row, ...effects].some(({ isFinalExit }) => isFinalExit),

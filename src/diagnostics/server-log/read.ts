@@ -1,6 +1,5 @@
 import { formatStep } from '../../model/core/step.ts';
 import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
-import { getOrCreate } from '../../util/collections.ts';
 import { dayMs } from '../../util/time.ts';
 import type { HostContext, LogSelection, Progress } from '../diagnostic.ts';
 import { type ClockReading, createClockCorrector, type TimeJump } from './clock-steps.ts';
@@ -242,7 +241,7 @@ function createTally(listener: ServerLogListener, units: readonly string[]) {
   const unread = new Map<UnparsedReason, UnparsedLines>();
   let [lines, truncated, dropped, from, to] = [0, 0, 0, Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
   const filters = new Map<string, TemporaryEtcdFilter>();
-  const getFilter = ({ origin }: LogWriter) => getOrCreate(filters, origin, createTemporaryEtcdFilter);
+  const getFilter = ({ origin }: LogWriter) => filters.getOrInsertComputed(origin, createTemporaryEtcdFilter);
   const addOther = (entry: OtherLine, log: string, origin: string, at: number | undefined) => {
     const event = parseEvent({ ...entry, at }, units);
     if (event?.type === 'dropped') dropped += event.count;

@@ -1,6 +1,6 @@
 import { parseKeyScope } from '../../collector/etcd-files/keys.ts';
 import { shorten } from '../../text/shorten.ts';
-import { dropLightestEntries, getOrCreate, incrementCount } from '../../util/collections.ts';
+import { dropLightestEntries, incrementCount } from '../../util/collections.ts';
 import { parseDuration } from '../../util/duration.ts';
 import { formatBytes, formatInteger } from '../../util/format.ts';
 import type { LineStats } from './line-stats.ts';
@@ -127,7 +127,7 @@ export function createSlowRequestTally() {
   return {
     add(groupName: string, { at, seconds, bytes, key, count }: LoggedRequest, kind: string): void {
       const name = groups.has(groupName) || groups.size < maxGroups ? groupName : overflowGroup;
-      const group = getOrCreate(groups, name, createGroup);
+      const group = groups.getOrInsertComputed(name, createGroup);
       group.count += 1;
       if (seconds >= group.longestSeconds) group.longest = key === undefined ? undefined : { key, keys: count };
       group.longestSeconds = Math.max(group.longestSeconds, seconds);

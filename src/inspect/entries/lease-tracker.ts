@@ -1,5 +1,4 @@
 import { parseKeyScope, unescapeKey } from '../../collector/etcd-files/keys.ts';
-import { getOrCreate } from '../../util/collections.ts';
 import { type DetailedEntry, type DetailedWrite, getEntrySender, type WalCoverage } from '../model/wal.ts';
 import { describeWrite } from '../wal/describe-entry.ts';
 import { createRangeMatcher, type EntryFilter, isKeySelected } from './entry-filter.ts';
@@ -42,7 +41,7 @@ export function createLeaseTracker(filter: EntryFilter) {
     if (leases === undefined && leasesByKey.size >= maxLeasedKeys) hasTooManyLeasedKeys = true;
     else {
       if (!leases?.includes(lease)) leasesByKey.set(key, [...(leases ?? []), lease]);
-      getOrCreate(keysByLease, lease, () => new Map()).set(key, branch && 'then');
+      keysByLease.getOrInsertComputed(lease, () => new Map()).set(key, branch && 'then');
     }
   };
 

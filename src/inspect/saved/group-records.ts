@@ -1,6 +1,6 @@
 import { isLoopbackUrl } from '../../model/sample/client-urls.ts';
 import { stripUrlScheme } from '../../util/address.ts';
-import { getOrCreate, incrementCount } from '../../util/collections.ts';
+import { incrementCount } from '../../util/collections.ts';
 import { roundIdLikeJq } from '../model/saved/evidence.ts';
 import { type AnyStatusRecord, isStatusRecord } from './partial-status.ts';
 import { type LocatedRecord, type RecordOfKind, selectRecords } from './records.ts';
@@ -41,7 +41,7 @@ export function groupByMember(records: readonly LocatedRecord[], resolveId: IdRe
     const key = id ?? `${address || index} ${repeats} ${isLocalAddress(address) ? record.folder : ''}`;
     const label = (record.kind === 'member' ? '' : address) || (id === undefined ? 'member' : '');
     const create = () => ({ id: id ?? `#${groups.size + 1}`, isIdentified: id !== undefined, label, records: [] });
-    getOrCreate(groups, key, create).records.push(record);
+    groups.getOrInsertComputed(key, create).records.push(record);
   }
   return [...groups.values()];
 }

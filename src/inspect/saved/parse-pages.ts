@@ -4,7 +4,6 @@ import { listSeries, type MetricSet } from '../../model/sample/metric-set.ts';
 import { sumSeries } from '../../model/sample/series-index.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { maxTextLength } from '../../text/shorten.ts';
-import { getOrCreate } from '../../util/collections.ts';
 import { serverFamilyPattern } from './line-kinds.ts';
 import type { SavedRecord } from './records.ts';
 
@@ -36,7 +35,7 @@ function splitPages(lines: readonly string[]): ReadonlyMap<string, readonly Page
   for (const line of lines) {
     const [, key, value = ''] = seriesLinePattern.exec(line) ?? [];
     if (key === undefined || key.length > maxTextLength) continue;
-    const pages = getOrCreate(byInstance, /[{, ]instance="([^"]*)"/.exec(key)?.[1] ?? '', () => []);
+    const pages = byInstance.getOrInsertComputed(/[{, ]instance="([^"]*)"/.exec(key)?.[1] ?? '', () => []);
     if (pages.at(-1)?.has(key) !== false) pages.push(new Map());
     pages.at(-1)?.set(key, value);
   }

@@ -9,7 +9,7 @@ import {
   type WalOwner,
 } from '../../collector/etcd-files/wal-file.ts';
 import { runInSlices } from '../../system/slices.ts';
-import { dropLightestEntries, getOrCreate } from '../../util/collections.ts';
+import { dropLightestEntries } from '../../util/collections.ts';
 import { findFileLock } from '../file-lock.ts';
 import type { BrokenRecord, DescribedEntry, WalSpan, WalSummary, WalUsage } from '../model/wal.ts';
 import type { OnProgress } from '../progress.ts';
@@ -108,8 +108,8 @@ function createWalTotals() {
     const id = `${resource}\n${writer ?? ''}`;
     const usage =
       usageGroups.size < maxUsageGroups || usageGroups.has(id)
-        ? getOrCreate(usageGroups, id, () => ({ resource, writer, writes: 0, bytes: 0 }))
-        : getOrCreate(usageGroups, '', () => ({ resource: '(others)', writer: undefined, writes: 0, bytes: 0 }));
+        ? usageGroups.getOrInsertComputed(id, () => ({ resource, writer, writes: 0, bytes: 0 }))
+        : usageGroups.getOrInsertComputed('', () => ({ resource: '(others)', writer: undefined, writes: 0, bytes: 0 }));
     usage.writes += 1;
     usage.bytes += bytes;
   };
@@ -129,7 +129,7 @@ function createWalTotals() {
       if (term > lastTerm) elections.push({ term, index });
       if (elections.length > maxElections) elections.shift();
       lastTerm = term;
-      const sum = getOrCreate(kinds, kind, () => ({ writes: 0, bytes: 0 }));
+      const sum = kinds.getOrInsertComputed(kind, () => ({ writes: 0, bytes: 0 }));
       sum.writes += 1;
       sum.bytes += bytes;
       for (const { resource, writer, bytes: size } of writes) addUsage(resource, writer, size);
@@ -183,7 +183,7 @@ export function createWriteHistogram() {
       for (const { changedAt } of writes) if (changedAt !== undefined && changedAt > (now ?? 0)) now = changedAt;
       if (now === undefined) return;
       const index = Math.floor(now / seconds);
-      const span = getOrCreate(spans, index, () => ({ entries: 0, bytes: 0, groups: new Map() }));
+      const span = spans.getOrInsertComputed(index, () => ({ entries: 0, bytes: 0, groups: new Map() }));
       span.entries += 1;
       span.bytes += bytes;
       for (const write of writes) addSpanUsage(span, write);

@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../util/collections.ts';
 import { compareSeverity, type Severity } from '../core/severity.ts';
 import type { Cause, CauseId, Confidence } from '../view/cause.ts';
 import { findCauseDefinition } from './causes.ts';
@@ -52,8 +51,7 @@ export function rankCause(cause: CauseId, traits: Pick<Cause, 'severity' | 'conf
 const depths = new Map<CauseId, number>();
 
 const getCauseDepth = (cause: CauseId): number =>
-  getOrCreate(
-    depths,
+  depths.getOrInsertComputed(
     cause,
     () => 1 + Math.max(0, ...(findCauseDefinition({ cause })?.outranks ?? []).map(getCauseDepth)),
   );

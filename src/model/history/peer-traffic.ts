@@ -1,4 +1,4 @@
-import { dropUnlistedIds, getOrCreate } from '../../util/collections.ts';
+import { dropUnlistedIds } from '../../util/collections.ts';
 import { timings } from '../core/timings.ts';
 import { listSeries } from '../sample/metric-set.ts';
 import { getPeerLinkState, listMetricSets, peerBytesFamilies } from '../sample/peer-link-state.ts';
@@ -25,7 +25,7 @@ export function createTrafficTracker(): (members: readonly MemberSample[]) => (i
   const windows = new Map<string, MetricsSample[]>();
 
   function addPage(id: string, page: MetricsSample): readonly MetricsSample[] {
-    const pages = getOrCreate(windows, id, () => []);
+    const pages = windows.getOrInsert(id, []);
     const last = pages.at(-1);
     if (last?.mono === page.mono) return pages;
     if (last && (last.mono > page.mono || toEpoch(last) !== toEpoch(page))) pages.length = 0;

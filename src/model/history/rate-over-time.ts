@@ -1,4 +1,4 @@
-import { getOrCreate, memoizeRecent } from '../../util/collections.ts';
+import { memoizeRecent } from '../../util/collections.ts';
 import { formatDuration } from '../../util/format.ts';
 import { median } from '../../util/math.ts';
 import { canAcceptWrites } from '../sample/access.ts';
@@ -30,7 +30,7 @@ export type RateOverTime = {
 
 /** Returns undefined if the history is too short. The median keeps a short burst from becoming the baseline. */
 export const getRateOverTime = (moment: Moment, counter: Counter): RateOverTime | undefined =>
-  getOrCreate(getCache(moment), counter, () => measureRate(moment, counter));
+  getCache(moment).getOrInsertComputed(counter, () => measureRate(moment, counter));
 
 /** Several checks and causes request the same rate at the same moment. */
 const getCache = memoizeRecent<Moment, Map<Counter, RateOverTime | undefined>>(() => new Map());
@@ -40,7 +40,7 @@ const getBlockSeconds = ({ sample }: Moment): number => Math.max(minBlockSeconds
 const counterColumns = new WeakMap<Counter, ColumnDefinition>();
 
 const getCounterColumn = (counter: Counter): ColumnDefinition =>
-  getOrCreate(counterColumns, counter, () => (moment) => Number(counter(moment.sample)));
+  counterColumns.getOrInsertComputed(counter, () => (moment) => Number(counter(moment.sample)));
 
 const writableColumn: ColumnDefinition = ({ sample }) => Number(canAcceptWrites(sample));
 

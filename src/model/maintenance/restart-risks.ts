@@ -1,4 +1,4 @@
-import { getOrCreate, memoizeRecent } from '../../util/collections.ts';
+import { memoizeRecent } from '../../util/collections.ts';
 import { formatDuration, joinLabels, joinNames, plural } from '../../util/format.ts';
 import { formatDay } from '../../util/time.ts';
 import { describeFault } from '../commands/fault-advice.ts';
@@ -53,7 +53,7 @@ const faultCache = memoizeRecent<readonly MemberView[], Map<string, readonly Cer
 export function listLatentFaults({ sample }: MemberView, { members, at }: Facts, aheadSeconds = 0) {
   if (sample.peerTls === undefined) return [];
   const time = at + aheadSeconds * 1000;
-  return getOrCreate(faultCache(members), `${sample.id} ${time}`, () => {
+  return faultCache(members).getOrInsertComputed(`${sample.id} ${time}`, () => {
     const samples = members.map((member) => member.sample);
     return findLatentCertificateFaults(sample, samples, time);
   });

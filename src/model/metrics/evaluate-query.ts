@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../util/collections.ts';
 import { measureApplyLag } from '../history/apply-lag.ts';
 import { getClockOffsetMs } from '../history/episodes/process-start.ts';
 import { measureStall } from '../history/member-history.ts';
@@ -201,7 +200,7 @@ export function evaluateHostRate(field: HostCounter, context: MetricContext): Ev
   const latest = context.member.host;
   const to = latest?.[field];
   if (latest === undefined || to === undefined) return noHost;
-  const first = getOrCreate(firstHostSamples, context, () => findFirstHostSample(latest, context));
+  const first = firstHostSamples.getOrInsertComputed(context, () => findFirstHostSample(latest, context));
   const from = first?.[field];
   if (first === undefined || from === undefined) return stillCollecting(context.moment.sample.intervalSeconds);
   const windowSeconds = latest.upSeconds - first.upSeconds;

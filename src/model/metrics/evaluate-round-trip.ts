@@ -1,4 +1,4 @@
-import { getOrCreate, memoizeRecent } from '../../util/collections.ts';
+import { memoizeRecent } from '../../util/collections.ts';
 import { isLasting, listRecentEpisodes } from '../history/episodes/episodes.ts';
 import { getStartTime } from '../history/episodes/process-start.ts';
 import type { ColumnDefinition, Moment } from '../history/moment.ts';
@@ -54,7 +54,7 @@ const compareSlowestFirst = (a: Evaluation, b: Evaluation): number =>
 const getRttCache = memoizeRecent<Moment, Map<string, Evaluation>>(() => new Map());
 
 const getPeerRtt = (id: string, context: MetricContext): Evaluation =>
-  getOrCreate(getRttCache(context.moment), toLinkKey(context.member, id), () => computePeerRtt(id, context));
+  getRttCache(context.moment).getOrInsertComputed(toLinkKey(context.member, id), () => computePeerRtt(id, context));
 
 const toLinkKey = ({ id }: MemberSample, to: string): string => `${id} ${to}`;
 

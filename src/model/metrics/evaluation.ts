@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../util/collections.ts';
 import type { Reading, UnknownValue } from '../core/reading.ts';
 import { type BucketIncrease, computeBucketIncrease, computeIncrease, type PagePair } from '../history/increase.ts';
 import type { Moment } from '../history/moment.ts';
@@ -59,7 +58,7 @@ export function createMetricContext(moment: Moment, member: MemberSample, defaul
     pageSpan(window) {
       const seconds = resolveWindow(window, defaultSeconds);
       spans ??= new Map();
-      return spans.get(seconds) ?? getOrCreate(spans, seconds, () => getPageSpan(moment, member.id, seconds));
+      return spans.get(seconds) ?? spans.getOrInsertComputed(seconds, () => getPageSpan(moment, member.id, seconds));
     },
   };
 }

@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../util/collections.ts';
 import type { Unit } from '../../util/format.ts';
 import type { Reading } from '../core/reading.ts';
 import { createHistory } from '../history/history.ts';
@@ -78,7 +77,7 @@ function listFamilies(shapes: readonly PageShape[], declared: FamilyDeclarations
       // Only the sum of some histograms is collected, and it is meaningless by itself.
       if (seriesName.endsWith('_sum') && !shape.families.has(seriesName.replace(/_sum$/, '_count'))) continue;
       const { name, type } = identifyFamily(seriesName, shape, declared);
-      const family = getOrCreate(byName, name, () => ({ type, series: new Map() }));
+      const family = byName.getOrInsertComputed(name, () => ({ type, series: new Map() }));
       for (const { labels: allLabels } of series) {
         const { le: _, quantile: __, ...labels } = allLabels;
         if (Object.keys(labels).length > 0) family.series.set(JSON.stringify(labels), labels);

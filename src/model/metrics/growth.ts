@@ -1,4 +1,4 @@
-import { getOrCreate, memoizeRecent } from '../../util/collections.ts';
+import { memoizeRecent } from '../../util/collections.ts';
 import { sumBy } from '../../util/math.ts';
 import type { ColumnDefinition, Moment } from '../history/moment.ts';
 import { sumSeries } from '../sample/series-index.ts';
@@ -42,7 +42,7 @@ type Point = { readonly seconds: number; readonly bytes: number };
 
 /** Measures the bytes in use, because a file with free pages takes new data without growing. */
 export const getDataGrowth = (moment: Moment, id: string): DataGrowth =>
-  getOrCreate(getCache(moment), id, () => ({ ...measureGrowth(moment, id), rise: findRise(moment, id) }));
+  getCache(moment).getOrInsertComputed(id, () => ({ ...measureGrowth(moment, id), rise: findRise(moment, id) }));
 
 /** Two metrics and a check request the same growth. */
 const getCache = memoizeRecent<Moment, Map<string, DataGrowth>>(() => new Map());

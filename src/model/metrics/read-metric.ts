@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../util/collections.ts';
 import { hasNoQuota, type Reading, type UnknownValue } from '../core/reading.ts';
 import { isBreached, type Level } from '../core/severity.ts';
 import type { BucketIncrease } from '../history/increase.ts';
@@ -189,7 +188,7 @@ const readingColumns = new Map<MetricId, ColumnDefinition>();
 
 /** Returns the history column of a metric, which must not need a window. */
 export const getReadingColumn = (metric: MetricId): ColumnDefinition =>
-  getOrCreate(readingColumns, metric, () => (moment, id) => {
+  readingColumns.getOrInsertComputed(metric, () => (moment, id) => {
     const member = moment.member(id);
     return member && evaluateQuery(metricRegistry[metric].query, createMetricContext(moment, member, 0)).value;
   });

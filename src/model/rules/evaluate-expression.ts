@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../util/collections.ts';
 import { hasLabels, type Labels } from '../sample/metric-set.ts';
 import { type Comparison, type Expression, lookbackSeconds, type Operator, type Selector } from './expression.ts';
 import { type SeriesStore, type StoredSeries, toLabelsKey } from './series-store.ts';
@@ -132,7 +131,7 @@ function evaluateSubquery({ operand, seconds, step }: Node<'subquery'>, store: S
   const byLabels = new Map<string, { labels: Labels; times: number[]; values: number[] }>();
   for (let time = Math.ceil(start / (step * 1000)) * step * 1000; time <= at; time += step * 1000) {
     for (const { labels, value } of evaluateExpression(operand, store, time)) {
-      const points = getOrCreate(byLabels, toLabelsKey(labels), () => ({ labels, times: [], values: [] }));
+      const points = byLabels.getOrInsertComputed(toLabelsKey(labels), () => ({ labels, times: [], values: [] }));
       points.times.push(time);
       points.values.push(value);
     }
@@ -163,7 +162,7 @@ function computeQuantiles(q: number, vector: Vector): Vector {
   for (const { labels, value } of vector) {
     const { le, ...rest } = labels;
     if (le === undefined) continue;
-    const group = getOrCreate(groups, toLabelsKey(rest), () => ({ labels: rest, buckets: [] }));
+    const group = groups.getOrInsertComputed(toLabelsKey(rest), () => ({ labels: rest, buckets: [] }));
     group.buckets.push([le === '+Inf' ? Number.POSITIVE_INFINITY : Number(le), value]);
   }
   return [...groups.values()].flatMap(({ labels, buckets }) => {

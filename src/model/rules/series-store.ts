@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../util/collections.ts';
 import { hasResponded, isUnstarted, seesLeader } from '../sample/access.ts';
 import { type Labels, listSeries, type MetricSet } from '../sample/metric-set.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
@@ -38,7 +37,12 @@ export function createSeriesStore(retention: ReadonlyMap<string, number>): Serie
   function add(name: string, labels: Labels, at: number, value: number) {
     const series = byName.get(name);
     if (!series) return;
-    const stored = getOrCreate(series, toLabelsKey(labels), () => ({ labels, times: [], values: [], lastScrape: 0 }));
+    const stored = series.getOrInsertComputed(toLabelsKey(labels), () => ({
+      labels,
+      times: [],
+      values: [],
+      lastScrape: 0,
+    }));
     stored.times.push(at);
     stored.values.push(value);
     stored.lastScrape = scrapes;
@@ -90,13 +94,13 @@ export function toLabelsKey(labels: Labels): string {
       .sort()
       .map((label) => `${label}=${labels[label]}`)
       .join('\u0001');
-  return getOrCreate(labelKeys, labels, key);
+  return labelKeys.getOrInsertComputed(labels, key);
 }
 
 /** Cached, because metrics pages reuse their label objects for hours. */
 function withTargetLabels(labels: Labels, target: Labels): Labels {
-  const perTarget = getOrCreate(joinedLabels, labels, () => new Map());
-  return getOrCreate(perTarget, toLabelsKey(target), () => ({ ...labels, ...target }));
+  const perTarget = joinedLabels.getOrInsertComputed(labels, () => new Map());
+  return perTarget.getOrInsertComputed(toLabelsKey(target), () => ({ ...labels, ...target }));
 }
 
 const labelKeys = new WeakMap<Labels, string>();

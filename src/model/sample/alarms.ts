@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../util/collections.ts';
 import { listSeries } from './metric-set.ts';
 import type { AlarmType, ClusterSample, MemberSample } from './sample.ts';
 
@@ -21,7 +20,7 @@ type WithMembers = Pick<ClusterSample, 'members'>;
 
 /** Any Status lists all alarms. */
 export const listActiveAlarms = ({ members }: WithMembers): readonly RaisedAlarm[] =>
-  getOrCreate(cache, members, () => {
+  cache.getOrInsertComputed(members, () => {
     const hasStatus = members.some(({ status }) => status !== undefined);
     const alarms = members.flatMap((member) => (hasStatus ? readStatusAlarms(member) : readPageAlarms(member)));
     return [...new Map(alarms.map((alarm) => [`${alarm.memberId} ${getAlarmName(alarm)}`, alarm])).values()];

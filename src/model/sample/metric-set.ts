@@ -1,4 +1,4 @@
-import { getOrCreate, memoizeRecent } from '../../util/collections.ts';
+import { memoizeRecent } from '../../util/collections.ts';
 
 /** The series keys (`name{a="b"}`) of a metrics page, in order. They rarely change, so samples share one shape. */
 export type PageShape = {
@@ -21,7 +21,7 @@ export function createShape(keys: readonly string[]): PageShape {
   const families = new Map<string, SeriesKey[]>();
   const series = keys.map((key) => parseSharedKey(key));
   series.forEach(({ name, labels }, index) => {
-    getOrCreate(families, name, () => []).push({ index, labels });
+    families.getOrInsert(name, []).push({ index, labels });
   });
   return { keys: series.map(({ key }) => key), families };
 }

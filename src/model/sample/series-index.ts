@@ -1,4 +1,4 @@
-import { getOrCreate, memoizeRecent } from '../../util/collections.ts';
+import { memoizeRecent } from '../../util/collections.ts';
 import { hasLabels, type LabelFilter, type MetricSet, type PageShape, type SeriesKey } from './metric-set.ts';
 
 /** The positions of a histogram's buckets in a set. */
@@ -32,7 +32,7 @@ export function getHistogramIndex(shape: PageShape, family: string, where?: Labe
     for (const { index, labels } of series) {
       if (labels.le === undefined || !hasLabels(labels, where)) continue;
       const bound = labels.le === '+Inf' ? Number.POSITIVE_INFINITY : Number(labels.le);
-      getOrCreate(perBound, bound, () => []).push(index);
+      perBound.getOrInsert(bound, []).push(index);
     }
     if (perBound.size === 0) return undefined;
     const bounds = [...perBound.keys()].sort((a, b) => a - b);
@@ -53,7 +53,7 @@ export function sumSeries(set: MetricSet, family: string, where?: LabelFilter): 
 }
 
 export function findKeyIndex(shape: PageShape, key: string): number | undefined {
-  return getOrCreate(keys, shape, () => new Map(shape.keys.map((name, index) => [name, index]))).get(key);
+  return keys.getOrInsertComputed(shape, () => new Map(shape.keys.map((name, index) => [name, index]))).get(key);
 }
 
 /** The name of a histogram's bucket series. It is cached, because a new string must be hashed for each lookup. */
@@ -69,9 +69,9 @@ const keys = new WeakMap<PageShape, Map<string, number>>();
 const filterKeys = new WeakMap<LabelFilter, string>();
 
 function getCached<T>(cache: Cache<T>, series: readonly SeriesKey[], key: string, compute: () => T): T {
-  const byFilter = getOrCreate(cache, series, () => new Map<string, T>());
-  return getOrCreate(byFilter, key, compute);
+  const byFilter = cache.getOrInsertComputed(series, () => new Map<string, T>());
+  return byFilter.getOrInsertComputed(key, compute);
 }
 
 const toFilterKey = (where: LabelFilter | undefined): string =>
-  where === undefined ? '' : getOrCreate(filterKeys, where, () => JSON.stringify(where));
+  where === undefined ? '' : filterKeys.getOrInsertComputed(where, () => JSON.stringify(where));

@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../util/collections.ts';
 import { plural } from '../../util/format.ts';
 import { sumBy } from '../../util/math.ts';
 import { capitalize } from '../../util/strings.ts';
@@ -61,7 +60,9 @@ const rollingRestartMs = 180_000;
 export function createDowntimeTracker(entries: EntryStore) {
   const downtimes = new WeakMap<OpenEntry, Downtime>();
   return (entry: OpenEntry, findings: readonly Finding[], tick: TimelineTick): void => {
-    const downtime = getOrCreate(downtimes, entry, () => createDowntime(entry.at === tick.moment.earlier(0)?.at));
+    const downtime = downtimes.getOrInsertComputed(entry, () =>
+      createDowntime(entry.at === tick.moment.earlier(0)?.at),
+    );
     recordSample(downtime, entry, findings.filter(isMemberDown), tick);
     const outage = trackOutages(downtime.outages, entry, entries, tick);
     if (entry.endedAt === undefined) {

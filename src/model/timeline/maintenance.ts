@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../util/collections.ts';
 import { formatClock } from '../../util/time.ts';
 import { listForms } from '../core/message.ts';
 import { bootReportMs, getDowntimeSeconds, isMaintenanceOpen } from '../history/node-maintenance.ts';
@@ -62,7 +61,7 @@ export function createMaintenanceTimeline(entries: EntryStore): MaintenanceTimel
       }
       for (const [key, maintenance] of ended) if (!relabelEnded(maintenance, tick)) ended.delete(key);
       for (const steps of nodeSteps.filter((node) => isMaintenanceOpen(node) || open.has(toKey(node)))) {
-        const maintenance = getOrCreate(open, toKey(steps), () => ({
+        const maintenance = open.getOrInsertComputed(toKey(steps), () => ({
           entry: entries.open('maintenance', 'maintenance', Math.min(at, steps.cordonedAt ?? steps.seenAt)),
           name: members.find(({ id }) => id === steps.memberId)?.label ?? steps.node,
           steps,

@@ -1,4 +1,4 @@
-import { getOrCreate, memoizeRecent } from '../../util/collections.ts';
+import { memoizeRecent } from '../../util/collections.ts';
 import { hourMs } from '../../util/time.ts';
 import { getSecondsSinceRestart, isDowntime, listEpisodes } from '../history/episodes/episodes.ts';
 import type { Moment } from '../history/moment.ts';
@@ -105,7 +105,7 @@ export const isLeaderUnstable = (moment: Moment): boolean =>
  * down, as in planned maintenance. Restarted members are ignored, because they count their start as a change.
  */
 export function countLeaderChanges(moment: Moment, seconds: number): number {
-  return getOrCreate(cachedCounts(moment), seconds, () => {
+  return cachedCounts(moment).getOrInsertComputed(seconds, () => {
     const observed = listObservedChanges(moment, seconds);
     const forced = observed.filter((change) => followsDowntime(moment, change)).length;
     const term = getMaxTerm(moment.sample);

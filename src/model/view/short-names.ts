@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../util/collections.ts';
 import { sumBy } from '../../util/math.ts';
 import type { Message } from '../core/message.ts';
 import { mapStep } from '../core/step.ts';
@@ -105,7 +104,7 @@ function takeColumns(characters: readonly string[], columns: number): string {
 
 /** Shortens the member names in all tables, charts and messages. Commands and samples keep the full names. */
 export function shortenViewNames(view: ClusterView): ClusterView {
-  return getOrCreate(shortViews, view, () => {
+  return shortViews.getOrInsertComputed(view, () => {
     const rename = createRenamer(view);
     return rename ? renameMembers(view, rename) : view;
   });

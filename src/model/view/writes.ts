@@ -1,4 +1,4 @@
-import { getOrCreate, memoizeRecent } from '../../util/collections.ts';
+import { memoizeRecent } from '../../util/collections.ts';
 import { formatBytes, formatPerSecond, formatRatio } from '../../util/format.ts';
 import { sumBy } from '../../util/math.ts';
 import { defaultWindowSeconds } from '../core/option-values.ts';
@@ -36,7 +36,7 @@ export const getWritesWindow = (windowSeconds: number): number =>
 
 /** Returns undefined if no WAL is read. */
 export const deriveWrites = (moment: Moment, seconds: number): WritesView | undefined =>
-  getOrCreate(getCache(moment), seconds, () => measureWrites(moment, seconds));
+  getCache(moment).getOrInsertComputed(seconds, () => measureWrites(moment, seconds));
 
 /** The view, the causes and the timeline request the same windows. */
 const getCache = memoizeRecent<Moment, Map<number, WritesView | undefined>>(() => new Map(), 1);
@@ -179,7 +179,7 @@ export function sumWrites(
 
 function getOrAddRow(rows: Map<string, WriterRow>, writer: WriterSample): WriterRow {
   const id = `${writer.resource}\n${writer.writer ?? ''}`;
-  return getOrCreate(rows, id, () => ({
+  return rows.getOrInsertComputed(id, () => ({
     sample: writer,
     owner: writer.owner,
     ...createTotals(),
@@ -199,9 +199,9 @@ function addDetails(row: WriterRow, writer: WriterSample) {
   row.sampleObjects += writer.objects;
   row.objects = Math.max(row.objects, row.sampleObjects);
   row.knownKeyWrites += sumBy(writer.keys, ({ writes }) => writes);
-  if (namespace !== undefined) addWrites(getOrCreate(namespaces, namespace, createTotals), writer);
+  if (namespace !== undefined) addWrites(namespaces.getOrInsertComputed(namespace, createTotals), writer);
   for (const { key, writes, bytes } of writer.keys)
-    addWrites(getOrCreate(keys, key, createTotals), { puts: writes, deletes: 0, bytes });
+    addWrites(keys.getOrInsertComputed(key, createTotals), { puts: writes, deletes: 0, bytes });
 }
 
 function toWriterView(row: WriterRow, seconds: number, totalWrites: number): WriterView {

@@ -1,5 +1,4 @@
 import { dirname } from 'node:path';
-import { getOrCreate } from '../../util/collections.ts';
 import { getErrnoCode } from '../errno.ts';
 import { HungError } from './call-queue.ts';
 import { directCalls } from './direct-calls.ts';
@@ -89,7 +88,7 @@ function createReads({ hasDisk }: { readonly hasDisk: boolean }): Reads {
     const key = toKey(request);
     const mustDefer = hasDisk && (isMonitoring() || isRiskyPath(path));
     if (hasDisk) run.requests.set(key, request);
-    if (!mustDefer) return unwrap(getOrCreate(run.outcomes, key, () => attempt(readNow)));
+    if (!mustDefer) return unwrap(run.outcomes.getOrInsertComputed(key, () => attempt(readNow)));
     return unwrap(run.outcomes.get(key) ?? { error: notReadYet });
   };
   const names = Object.keys(directCalls) as (keyof Reads)[];
@@ -115,7 +114,7 @@ async function isAbsentPath(path: string): Promise<boolean> {
 const toKey = (request: Request): string => request.join('\0');
 
 const readShared = (key: string, request: Request): Promise<Outcome> =>
-  getOrCreate(inFlight, key, () => readOffThread(request).finally(() => inFlight.delete(key)));
+  inFlight.getOrInsertComputed(key, () => readOffThread(request).finally(() => inFlight.delete(key)));
 
 async function readOffThread([name, path, argument = 0]: Request): Promise<Outcome> {
   try {

@@ -1,5 +1,4 @@
 import { resolve } from 'node:path';
-import { getOrCreate } from '../../util/collections.ts';
 import { findMountForPath, type MountInfo, parseMounts } from '../mount-table.ts';
 import { tryOr } from '../try-or.ts';
 import { type CallQueue, createCallQueue } from './call-queue.ts';
@@ -119,7 +118,7 @@ function* resolveFileSystem(path: string, linksLeft: number): Lookup {
 function toFileSystem(mount: MountInfo | undefined): FileSystem {
   const { device = '', mountPoint = '/', type = 'unknown' } = mount ?? {};
   // The kernel reuses the device number of an unmounted file system.
-  return getOrCreate(fileSystems, `${device} ${type}`, () => ({
+  return fileSystems.getOrInsertComputed(`${device} ${type}`, () => ({
     mountPoint,
     type,
     isRemote: mount !== undefined && isRemote(mount),
@@ -140,7 +139,7 @@ function readMounts(procDir = '/proc/self'): readonly MountInfo[] {
     const text = readMountInfo(procDir);
     return { text, mounts: parseMounts(text) };
   };
-  return getOrCreate(tables, procDir, read).mounts;
+  return tables.getOrInsertComputed(procDir, read).mounts;
 }
 
 const readMountInfo = (procDir: string): string =>

@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../util/collections.ts';
 import { HungError } from './call-queue.ts';
 import { type FileCalls, threadCalls } from './file-calls.ts';
 import { type FileSystem, findFileSystem, listFileSystems, splitProcessRoot } from './file-systems.ts';
@@ -103,7 +102,7 @@ const helpers = new Map<FileSystem, Promise<FileCalls>>();
 
 function getCalls(fileSystem: FileSystem): FileCalls | Promise<FileCalls> {
   if (!fileSystem.isRemote) return threadCalls;
-  return getOrCreate(helpers, fileSystem, () =>
+  return helpers.getOrInsertComputed(fileSystem, () =>
     import('./helper-process.ts')
       .then(({ startHelper }) => startHelper(() => helpers.delete(fileSystem)))
       .catch(() => undefined)

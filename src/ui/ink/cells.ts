@@ -1,5 +1,4 @@
 import { isSingleWidth } from '../../text/width.ts';
-import { getOrCreate } from '../../util/collections.ts';
 
 /** A terminal line as single-width characters with a style each, without trailing blanks. */
 export type Cells = { readonly text: string; readonly styles: readonly CellStyle[] };
@@ -78,7 +77,7 @@ function applySgr(style: CellStyle, parameters: string): CellStyle | undefined {
 
 /** A style is invisible on a blank unless it fills the cell. */
 export function getBlankStyle(style: CellStyle): CellStyle {
-  return getOrCreate(blankStyleCache, style, () =>
+  return blankStyleCache.getOrInsertComputed(style, () =>
     style.match(codes)?.some((code) => fillingCodes.test(code)) ? style : '',
   );
 }

@@ -14,7 +14,6 @@ import { createFailingStream, describeFileError } from '../../../system/input/in
 import type { InputFile } from '../../../system/input/input-files.ts';
 import { decodeText, isText } from '../../../system/input/text.ts';
 import { shorten } from '../../../text/shorten.ts';
-import { getOrCreate } from '../../../util/collections.ts';
 import type { LogReader } from './log-part.ts';
 import type { RecordingPart } from './recording-part.ts';
 import type { SavedJsonReport } from './report-part.ts';
@@ -87,7 +86,7 @@ export function createTextReaders(paths: readonly string[]): TextReaders {
       const report = await readReport(file, origin);
       return typeof report === 'string' ? addUnread(report) : void reports.push(report);
     }
-    if (!origin.isNamed) getOrCreate(partNumbers, own.run, () => new Set()).add(own.number);
+    if (!origin.isNamed) partNumbers.getOrInsertComputed(own.run, () => new Set()).add(own.number);
     // The last part of a rotated recording has its end.
     if (own.number < (earlier?.number ?? 0)) return;
     const { part, error } = await readRecording(file, origin, addUnread);

@@ -2,7 +2,6 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { waitAtMost } from '../../../system/deadline.ts';
 import { runDeferredReads } from '../../../system/guarded-fs/deferred-fs.ts';
 import { isLoopback } from '../../../util/address.ts';
-import { getOrCreate } from '../../../util/collections.ts';
 import type { TcpAddress } from '../../discovery/tcp-table.ts';
 import type { Connection } from '../connection.ts';
 import { parseEndpoint } from '../endpoint.ts';
@@ -77,7 +76,7 @@ export function createTokenCache(
       const known = last;
       if (known !== undefined && rejected !== undefined && rejected.token === known.token) known.isStale = true;
       if (known?.isStale === false) return known.token;
-      const login = getOrCreate(logins, connection, () => queueLogin(connection, authenticate));
+      const login = logins.getOrInsertComputed(connection, () => queueLogin(connection, authenticate));
       // The token still works here. The login runs in the background for members that cannot log in, such as learners.
       if (known !== undefined && rejected === undefined) return known.token;
       await login.catch(async (error: unknown) => {

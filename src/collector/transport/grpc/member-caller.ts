@@ -1,5 +1,4 @@
 import { errorMessage } from '../../../text/errors.ts';
-import { getOrCreate } from '../../../util/collections.ts';
 import { EtcdError } from '../etcd-error.ts';
 import { type ClientContext, createCaller, type SendCall, WrongServerError } from './caller.ts';
 import type { Http2Link } from './http2-link.ts';
@@ -45,7 +44,7 @@ export function createMemberCaller(endpoint: string, context: MemberContext): Me
   if (getTarget === undefined) return { send: primary.send, sendToMember: primary.send, link, close };
 
   let lastAddress: string | undefined;
-  const getCaller = (address: string) => getOrCreate(callers, address, () => createCaller(address, context));
+  const getCaller = (address: string) => callers.getOrInsertComputed(address, () => createCaller(address, context));
   /** The address that worked last comes first, if the member still has it. */
   const orderAddresses = ({ addresses }: TargetMember): string[] =>
     addresses.toSorted((a, b) => Number(b === lastAddress) - Number(a === lastAddress)).slice(0, maxAddresses);

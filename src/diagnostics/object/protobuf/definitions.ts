@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../../util/collections.ts';
 import { messageCodecs } from './codecs.ts';
 import file from './definitions.json' with { type: 'json' };
 
@@ -44,7 +43,7 @@ const fieldCache = new Map<string, readonly FieldDefinition[]>();
 
 /** Sorted by field number. */
 export function getMessageFields(message: string): readonly FieldDefinition[] {
-  return getOrCreate(fieldCache, message, () => {
+  return fieldCache.getOrInsertComputed(message, () => {
     const line = messageCodecs[message]?.fields ?? messages[message] ?? '';
     return line === '' ? [] : line.split(', ').map((text) => parseField(text, message));
   });

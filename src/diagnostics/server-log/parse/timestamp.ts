@@ -1,5 +1,4 @@
 import { monthSource } from '../../../system/input/lines/prefixes.ts';
-import { getOrCreate } from '../../../util/collections.ts';
 import { dayMs, hourMs } from '../../../util/time.ts';
 
 /** A timestamp as written, which can lack its year and time zone. */
@@ -116,7 +115,7 @@ function parseMonth(name: string): number {
 /** The C library and ICU abbreviate differently, so any prefix of a name matches. */
 function findMonth(prefix: string): number {
   for (const language of languages) {
-    const months = getOrCreate(namesByLanguage, language, () => listMonthNames(language));
+    const months = namesByLanguage.getOrInsertComputed(language, () => listMonthNames(language));
     const index = months.findIndex((names) => names.some((name) => name.startsWith(prefix)));
     if (index >= 0) return index + 1;
   }

@@ -1,4 +1,4 @@
-import { getOrCreate, memoizeRecent } from '../../../util/collections.ts';
+import { memoizeRecent } from '../../../util/collections.ts';
 import { timings } from '../../core/timings.ts';
 import type { Moment } from '../../history/moment.ts';
 import { getPageSpanBetween, sumIncrease } from '../../history/page-span.ts';
@@ -38,7 +38,7 @@ export type Witnesses = {
 };
 
 export const collectWitnesses = (context: CauseContext, member: MemberView): Witnesses =>
-  getOrCreate(getCache(context), member, () => askWitnesses(context, member));
+  getCache(context).getOrInsertComputed(member, () => askWitnesses(context, member));
 
 /** Several causes ask about the same member. */
 const getCache = memoizeRecent<CauseContext, Map<MemberView, Witnesses>>(() => new Map(), 1);

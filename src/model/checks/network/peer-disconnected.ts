@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../../util/collections.ts';
 import { formatDuration, formatPerSecond, joinLabelsWithCommas, joinNames, plural } from '../../../util/format.ts';
 import { timings } from '../../core/timings.ts';
 import { isDowntime, listRecentEpisodes } from '../../history/episodes/episodes.ts';
@@ -165,7 +164,7 @@ const queryCache = new Map<string, MetricQuery>();
 function getFailureQuery(id: string): MetricQuery {
   if (queryCache.size > 256) queryCache.clear();
   const create = () => rate('etcd_network_peer_sent_failures_total', { To: id }, { exactly: windowSeconds });
-  return getOrCreate(queryCache, id, create);
+  return queryCache.getOrInsertComputed(id, create);
 }
 
 /** Without etcd's API there are no cordons, so a lost peer can be rebooting until the critical time. */

@@ -1,5 +1,3 @@
-import { getOrCreate } from '../../../util/collections.ts';
-
 const initialCapacity = 64;
 
 /** A ring buffer with one lazily computed number per sample. It grows to cover the oldest sample that is read. */
@@ -48,7 +46,7 @@ export class ColumnStore<Definition> {
 
   /** Returns the columns of a member, or those of the cluster for the id ''. */
   forMember(id: string): Map<Definition, HistoryColumn> {
-    return this.#byMember.get(id) ?? getOrCreate(this.#byMember, id, () => new Map());
+    return this.#byMember.get(id) ?? this.#byMember.getOrInsertComputed(id, () => new Map());
   }
 
   /** Frees the columns of removed members. A column that is needed after all is computed again. */

@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../../util/collections.ts';
 import type { Levels } from '../registry/entry.ts';
 import {
   burstOperations,
@@ -40,7 +39,7 @@ export function createLimit(levels: Levels, listPeers: () => readonly Tally[]): 
     return Math.min(shares[shares.length >> 1] ?? 1, Math.max(0.5, shares[0] ?? 1));
   };
   return (bound, own) => {
-    const ofPeers = getOrCreate(peerLimits, bound, () => compareWithPeers(bound));
+    const ofPeers = peerLimits.getOrInsertComputed(bound, () => compareWithPeers(bound));
     // A tail that does not usually reach the p99 is tolerated, even if the peers have none.
     const floor = getShareAbove(own, findBound(own, bound)) > tailShare ? 0 : tailShare;
     return Math.min(fixed(bound, own), Math.max(floor, ofPeers));

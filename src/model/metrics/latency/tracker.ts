@@ -1,4 +1,4 @@
-import { dropOldestEntries, getOrCreate } from '../../../util/collections.ts';
+import { dropOldestEntries } from '../../../util/collections.ts';
 import { timings } from '../../core/timings.ts';
 import { getProcessAge } from '../../history/episodes/process-start.ts';
 import type { Moment } from '../../history/moment.ts';
@@ -43,7 +43,7 @@ type TrackedMember = {
 export function createLatencyTracker(): (moment: Moment) => ClusterLatency {
   const tracked = new Map<string, TrackedMember>();
   const track = (id: string) =>
-    getOrCreate(tracked, id, () => ({ series: new Map(), latency: { judgments: {}, links: new Map() } }));
+    tracked.getOrInsertComputed(id, () => ({ series: new Map(), latency: { judgments: {}, links: new Map() } }));
   let result: ClusterLatency = new Map();
   return (moment) => {
     const { members } = moment.sample;

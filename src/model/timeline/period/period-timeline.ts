@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../../util/collections.ts';
 import { trimPeriod } from '../../core/message.ts';
 import { compareSeverity } from '../../core/severity.ts';
 import { isPresent } from '../../core/step.ts';
@@ -66,7 +65,7 @@ export function createPeriodTimeline(since: number) {
 
   /** Keeps one row for each span in which a condition holds. Returns the id of the ongoing row. */
   function track(key: string, moment: Moment, isActive: boolean | undefined): string | undefined {
-    const { ended, open } = getOrCreate(trackers, key, createSpanTracker).add(moment, isActive);
+    const { ended, open } = trackers.getOrInsertComputed(key, createSpanTracker).add(moment, isActive);
     if (ended) update(toRowId(key, ended.at, moment), ended);
     if (!open) return undefined;
     const id = toRowId(key, open.at, moment);
@@ -109,7 +108,7 @@ export function createPeriodTimeline(since: number) {
   function addDiagnosis(id: string, current: Diagnosis): void {
     const { kind, badge: worst, reasons: earlierReasons = [] } = rows.get(id) ?? blankRow;
     if (compareBadges(current.badge, worst) < 0) update(id, { badge: current.badge });
-    const { badge, source, headline } = getOrCreate(pickers, id, createHeadlinePicker)(current);
+    const { badge, source, headline } = pickers.getOrInsertComputed(id, createHeadlinePicker)(current);
     if (kind === 'state') {
       const reasons = [...new Set([...earlierReasons, current.badge.reason])].filter(isPresent);
       const name = badge.reason ?? trimPeriod(headline);
@@ -225,7 +224,7 @@ function createHeadlinePicker(): HeadlinePicker {
     streak = headline === lastHeadline ? streak + 1 : 1;
     lastHeadline = headline;
     const key = `${source && ('cause' in source ? source.cause : source.check)} ${subject}`;
-    const problem = getOrCreate(problems, key, () => ({ samples: 0, longestStreak: 0, diagnosis }));
+    const problem = problems.getOrInsertComputed(key, () => ({ samples: 0, longestStreak: 0, diagnosis }));
     problem.samples += 1;
     if (streak >= problem.longestStreak) {
       problem.longestStreak = streak;

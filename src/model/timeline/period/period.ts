@@ -1,4 +1,3 @@
-import { getOrCreate } from '../../../util/collections.ts';
 import type { Moment } from '../../history/moment.ts';
 import type { NodeMaintenance } from '../../history/node-maintenance.ts';
 import { shiftTimes } from '../../history/store/elapsed-time.ts';
@@ -120,7 +119,7 @@ export function createPeriod(since = Number.NEGATIVE_INFINITY): PeriodAggregator
       leader.add(moment, isLeaderless(moment, view));
       const { color } = getBadge(view);
       clientImpact.add(moment, color === 'red');
-      for (const { id } of sample.members) getOrCreate(members, id, () => createMemberPeriod(id));
+      for (const { id } of sample.members) members.getOrInsertComputed(id, () => createMemberPeriod(id));
       const values = new Map([...members.values()].flatMap((member) => member.add(moment, view)));
       columns.add(moment, values.set(colorKey, colorOrder.indexOf(color)));
       timeline.add(moment, view, [...members.keys()]);

@@ -2,7 +2,6 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { mixinRules } from '../../../../src/model/rules/mixin.ts';
 import { platform9Rules } from '../../../../src/model/rules/platform9.ts';
-import { getOrCreate } from '../../../../src/util/collections.ts';
 import { evaluateScene } from '../evaluate-scene.ts';
 import { findPromtoolMismatches } from './promtool.ts';
 import { generateRandomScene } from './random-scene.ts';
@@ -18,7 +17,7 @@ describe.each(sets)('$name', ({ name, rules }) => {
   const file = join(import.meta.dirname, `${name}.yaml`);
 
   const plays = new Map<object, ReturnType<typeof evaluateScene>>();
-  const playOnce = (scene: (typeof all)[number]) => getOrCreate(plays, scene, () => evaluateScene(rules, scene));
+  const playOnce = (scene: (typeof all)[number]) => plays.getOrInsertComputed(scene, () => evaluateScene(rules, scene));
 
   test.each(all)('is pending and fires as in Prometheus, step by step: $name', async (scene) => {
     expect((await findPromtoolMismatches(file, scene, playOnce(scene))).slice(0, 4000)).toBe('');
