@@ -18,7 +18,7 @@ function listLoadedSources(part: string): string[] {
   return inputs.flatMap(([path, { bytesInOutput }]) => (bytesInOutput > 0 ? [path] : []));
 }
 
-const heavy = /node_modules\/(zod|undici|js-yaml|react|ink|yoga-layout|prom-client|cborg)\/|definitions\.json/;
+const heavy = /node_modules\/(zod|undici|js-yaml|react|ink|yoga-layout|@prometheus-io|cborg)\/|definitions\.json/;
 
 test.each([
   ['the version', 'src/cli/main.ts', /node_modules|src\/(model|report|collector|daemon|ui)\//],

@@ -228,7 +228,7 @@ const lagIntervalMs = 5000;
 const maxLagSamples = 24;
 
 /**
- * Uses the names of prom-client's default metrics, but not their implementation, whose counters start at creation,
+ * Uses the names of the Prometheus client's default metrics, but not their implementation, whose counters start at creation,
  * whose start time is rounded, and whose event loop lag is reset by every scrape.
  */
 export function watchProcess() {

@@ -1,4 +1,4 @@
-import { Counter, Gauge, Registry } from 'prom-client';
+import { Counter, Gauge, Registry } from '@prometheus-io/client';
 import { type ExpositionFormat, expositionTypes } from './exposition-format.ts';
 import type { ExportedFamily } from './metric-family.ts';
 
