@@ -44,8 +44,6 @@ export const textEncoders: Readonly<Record<string, (text: string) => Buffer>> = 
   'UTF-8 with a mark': (text) => Buffer.from(`\ufeff${text}`),
   'UTF-16 of PowerShell': (text) => toUtf16(`\ufeff${toCrlf(text)}`),
   'UTF-16, high byte first': (text) => toUtf16(`\ufeff${text}`).swap16(),
-  'UTF-16 without a mark': toUtf16,
-  'UTF-16, high byte first, without a mark': (text) => toUtf16(text).swap16(),
   CRLF: (text) => Buffer.from(toCrlf(text)),
   'CR alone': (text) => Buffer.from(text.replaceAll('\n', '\r')),
   'CRLF, converted twice': (text) => Buffer.from(toCrlf(toCrlf(text))),

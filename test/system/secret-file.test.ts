@@ -22,13 +22,14 @@ test.each(Object.entries(textEncoders))('a token and a password are read from %s
 test.each<[Buffer | string, string]>([
   ['\ufeff\r\n', 'contains no token: it is empty'],
   ['hidden\r\n\r\nhidden\r\n', 'contains no token: it has 2 lines'],
-  ['hidden\0\x01\x02', 'contains no token: it is not text'],
-  ['hidden\x1b', 'contains no token: it is not text'],
+  ['hidden\0\x01\x02', 'contains no token: it is not UTF-8 text'],
+  ['hidden\x1b', 'contains no token: it is not UTF-8 text'],
   ['hidden\u200bhidden', 'contains no token: character 7 is not printable ASCII'],
   ['Bearer hidden', 'contains no token: it starts with the word Bearer'],
   ['token: hidden', 'contains no token: it has several words'],
   ['-----BEGIN PRIVATE KEY-----\nhidden\n', 'contains no token: it is a certificate or a key'],
-  [gzipSync('hidden'), 'is a gzip file: unpack it first: (umask 077; gzip -dc '],
+  [gzipSync('hidden'), 'is a gzip file'],
+  [Buffer.from('hidden\u00fc', 'latin1'), 'contains no token: it is not UTF-8 text'],
 ])('rejects %j with the reason, without echoing it', (content, cause) => {
   const given = writeSecretFile(content);
   expect(() => readDaemonToken(given)).toThrow(`--token-file: ${given.path} ${cause}`);

@@ -3,7 +3,7 @@ import { apiServerRole } from '../../collector/discovery/certificate-roles.ts';
 import type { Connection, KubernetesAccess, TlsFiles } from '../../collector/transport/connection.ts';
 import type { LocalConnection } from '../../collector/wal/local-connection.ts';
 import type { ConnectionSettings } from '../../model/commands/etcdctl.ts';
-import { listEtcdctlPemWarnings } from '../../system/pem/etcdctl-compatibility.ts';
+import { listEtcdctlPemWarnings } from '../../system/pem/pem-files.ts';
 import { UsageError } from '../../text/errors.ts';
 import { quoteShellArg } from '../../util/strings.ts';
 import type { DiscoveryResult } from './discovery.ts';

@@ -65,6 +65,7 @@ export function parseYamlTree(text: string, file: string): YamlNode | undefined 
     if (!/^(!|!!(str|int|float|bool|null|map|seq))?$/.test(tag))
       fail(line, 'a value starts with !, which YAML reads as a tag', quotingHint);
     const node = event.type === EVENT_ID.SCALAR ? readScalar(text, event, tag, keyEnd) : readCollection(event);
+    if ('text' in node && node.text.includes('\ufffd')) fail(line, 'a value is not UTF-8', 'save the file as UTF-8');
     if (anchor !== undefined) anchors.set(anchor, node);
     return node;
   }

@@ -83,7 +83,9 @@ function noteMisplacedSecret(key: string, value: unknown): unknown {
 function parseYaml(path: string): unknown {
   try {
     // kubectl accepts empty files and duplicate keys, and reads only the first document.
-    return loadYamlDocuments(readSmallText(path), { json: true })[0] ?? {};
+    const [config] = loadYamlDocuments(readSmallText(path), { json: true });
+    if (JSON.stringify(config)?.includes('\ufffd')) throw new Error('a value is not UTF-8: save the file as UTF-8');
+    return config ?? {};
   } catch (error) {
     if (!(error instanceof YAMLException)) throw createError(`cannot read ${path}: ${describeFileError(error)}`);
     // The parser's message quotes the lines around the error, which can hold a key.

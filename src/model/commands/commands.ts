@@ -330,7 +330,7 @@ const placeholderTarget: CommandTarget = { label: 'NODE', sample: { endpoint: ''
 const countObjectsArgs = "get --raw /metrics | grep -E '^apiserver_(storage|resource)_objects' | sort -k2 -gr | head";
 const countRequestsArgs = `get --raw /metrics | grep -E '^apiserver_request_total.*verb="(POST|PUT|PATCH|DELETE)"' | sort -k2 -gr | head`;
 
-const plainCopiesHint = 'with unencrypted copies of the TLS files (see etcdoc env)';
+const plainCopiesHint = 'with ASCII copies of the TLS files (see etcdoc env)';
 
 /** Without a known endpoint, etcdctl runs on the member's host. If that is ambiguous, the user fills one in. */
 function locateStep(member: Addressable): Pick<CommandStep, 'where' | 'remark'> {

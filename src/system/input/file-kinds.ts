@@ -66,6 +66,12 @@ const kinds: readonly FileKind[] = [
     signature: /^(?:\xff\xfe\0\0|\0\0\xfe\xff)/,
     remedy: { where: 'convert it first', command: 'iconv -f UTF-32 -t UTF-8 FILE > PLAIN' },
   },
+  {
+    id: 'utf-16',
+    name: 'UTF-16 text without a byte order mark',
+    signature: /^\0?(?:[\t\n\r -~]\0){7}/,
+    remedy: 'save it as UTF-8',
+  },
   { id: 'rtf', name: 'an RTF document', signature: /^\{\\rtf/, remedy: 'save it as plain text' },
   { id: 'pdf', name: 'a PDF document', signature: /^%PDF-/, remedy: 'save it as plain text' },
   { id: 'picture', name: 'an image', signature: /^(?:\x89PNG\r\n|\xff\xd8\xff)/ },

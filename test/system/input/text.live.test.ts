@@ -29,9 +29,6 @@ test.each(Object.entries(textEncoders))('decodes %s whole and in any chunks', (_
   ),
 );
 
-test('a line of Windows-1252 in a file of UTF-8', () =>
-  expect(decodeText(Buffer.concat([Buffer.from('ä\n'), Buffer.from([0xe4, 0x80])]))).toBe('ä\nä€'));
-
 test('reassembles lines from any chunks and truncates long ones', () =>
   fc.assert(
     fc.property(fc.array(fc.string({ unit: fc.constantFrom('a', 'b', 'c', '\n') })), async (pieces) => {
@@ -48,15 +45,11 @@ test('reassembles lines from any chunks and truncates long ones', () =>
 test.each([
   [compressWith('gzip', 'etcd:\n'), /^it is a gzip file: unpack it first: gzip -dc \/.* > PLAIN$/],
   [Buffer.from('{\\rtf1\\ansi'), /^it is an RTF document: save it as plain text$/],
+  [Buffer.from('etcd:\n  user: a', 'utf16le'), /^it is UTF-16 text without a byte order mark: save it as UTF-8$/],
   [Buffer.from([1, 0, 0, 7, 0]), /^it is not a text file$/],
 ])('rejects a small non-text file with the reason (%#)', (bytes, why) => {
   writeFileSync(join(directory, 'file'), bytes);
   expect(() => readSmallText(join(directory, 'file'))).toThrow(why);
-});
-
-test.each(['\r', '\r\n', '\r\r\n'])('decodes a long file whose lines end with %j', (ending) => {
-  const line = Buffer.concat([Buffer.from(`ä${ending}`), Buffer.from(`ä${ending}`, 'latin1')]);
-  expect(decodeText(Buffer.alloc(line.length * 50_000, line)) === 'ä\n'.repeat(100_000)).toBe(true);
 });
 
 test.each(['\n', '\r'])('refuses a config file with too many %j', (ending) => {

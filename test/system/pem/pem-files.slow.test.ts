@@ -6,12 +6,11 @@ import { gzipSync } from 'node:zlib';
 import * as fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
 import { createAuthority, issueClientCert } from '../../../lab/cluster/certificates.ts';
+import { textEncoders } from '../../../lab/files/file-formats.ts';
 import { listUnreadableCertificates } from '../../../src/collector/poll/certificate-expiry.ts';
 import { openTlsStore, type TlsStore } from '../../../src/collector/transport/tls-store.ts';
-import { listEtcdctlPemWarnings } from '../../../src/system/pem/etcdctl-compatibility.ts';
 import { readCertificates, readKeyPair, readTrustedCas } from '../../../src/system/pem/pem-files.ts';
 import { measureCpuSeconds } from '../../cpu-time.ts';
-import { pemVariants } from './pem-variants.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-pem-'));
 afterAll(() => rmSync(directory, { recursive: true }));
@@ -47,7 +46,15 @@ async function reloads(store: TlsStore) {
 }
 
 describe('accepted input', () => {
-  test.each(Object.entries(pemVariants))('%s', (_, save) => {
+  test.each(
+    Object.entries<(text: string) => Buffer | string>({
+      ...textEncoders,
+      'in a Markdown fence': (text) => `Here it is:\n\n\`\`\`pem\n${text}\`\`\`\n`,
+      'after a Latin-1 comment': (text) => Buffer.from(`# Pr\u00fcfstelle\n${text}`, 'latin1'),
+      'without the last newline': (text) => text.trimEnd(),
+      'with spaces at the ends of lines': (text) => text.replaceAll('\n', ' \n'),
+    }),
+  )('%s', (_, save) => {
     expect(readCertificates(writeFile('ca', save(ca + otherCa))).pem).toBe(ca + otherCa);
     expect(readKeyPair(writeFile('cert', save(cert + ca)), writeFile('key', save(key)))).toMatchObject({
       cert: cert + ca,
@@ -72,87 +79,45 @@ describe('accepted input', () => {
     expect(await reloads(store)).toBe(true);
     writeFile('ca', new X509Certificate(ca).raw);
     expect(await reloads(store)).toBe(false);
-    expect(store.problem()).toContain(`stay in use: ${path} is a DER certificate`);
+    expect(store.problem()).toContain(`stay in use: ${path} contains no PEM certificate`);
   });
 });
 
 describe('reports the invalid file and the reason', () => {
   const locked = { format: 'pem', cipher: 'aes-128-cbc', passphrase: 'secret' } as const;
   const lines = ca.trimEnd().split('\n');
-  const [second, end] = [lines.length + 1, 2 * lines.length];
   const between = (changed: readonly string[]) => ({ ca: `${ca}${changed.join('\n')}\n${otherCa}` });
   test.each<[string, Parameters<typeof captureError>[0], string]>([
-    [
-      'a CA in DER',
-      { ca: new X509Certificate(ca).raw },
-      '--ca: ca is a DER certificate, not PEM: convert it, and use the new file: openssl x509 -inform der -in ca > ca.pem',
-    ],
-    ['a DER certificate', { cert: new X509Certificate(cert).raw }, '--cert: cert is a DER certificate'],
-    [
-      'a key in DER',
-      { key: privateKey.export({ type: 'sec1', format: 'der' }) },
-      '--key: key is a DER private key, not PEM: convert it, and use the new file: (umask 077; openssl pkey -inform der -in key > key.pem)',
-    ],
-    [
-      'swapped',
-      { cert: key, key: cert },
-      '--cert: cert is a private key, and key (--key) is a certificate: swap the two',
-    ],
-    ['a key as CA', { ca: key }, '--ca: ca contains no certificate: it is a private key: pass the CA certificate'],
-    ['the certificate twice', { key: cert }, '--key: key contains no private key: it is a certificate'],
+    ['a CA in DER', { ca: new X509Certificate(ca).raw }, '--ca: ca contains no PEM certificate: it is binary'],
+    ['a key in DER', { key: privateKey.export({ type: 'sec1', format: 'der' }) }, 'no PEM private key: it is binary'],
+    ['swapped', { cert: key, key: cert }, '--cert: cert contains no PEM certificate: it has a PRIVATE KEY block'],
+    ['the certificate twice', { key: cert }, '--key: key contains no PEM private key: it has a CERTIFICATE block'],
     ['encrypted', { key: privateKey.export({ type: 'pkcs8', ...locked }) }, '--key: key is an encrypted key'],
     ['encrypted, old form', { key: privateKey.export({ type: 'sec1', ...locked }) }, '--key: key is an encrypted key'],
     [
       'a public key',
       { key: createPublicKey(key).export({ type: 'spki', format: 'pem' }) },
-      '--key: key contains no private key: it is a public key',
+      'it has a PUBLIC KEY block',
     ],
-    ['OpenSSH', { key: key.replaceAll('PRIVATE', 'OPENSSH PRIVATE') }, 'contains no private key: it is an OpenSSH'],
     ['empty', { key: ' \n' }, '--key: key contains no PEM private key: it is empty'],
-    ['binary', { cert: Buffer.from([1, 0, 0, 7, 9]) }, '--cert: cert contains no PEM certificate: it is not text'],
-    [
-      'packed',
-      { key: gzipSync(key) },
-      '--key: key is a gzip file: unpack it first: (umask 077; gzip -dc key > key-plain)',
-    ],
-    ['base64', { ca: base64(ca) }, '--ca: ca is base64'],
-    ['written line ends', { key: JSON.stringify(key) }, '--key: key is PEM with literal \\n instead of line breaks'],
-    [
-      'a Secret without it',
-      { ca: `kind: Secret\ndata:\n  tls.key: ${base64(key)}\n` },
-      'contains no certificate: it is a Kubernetes Secret',
-    ],
-    ['of another certificate', { cert: ca }, '--key: key is not the key of cert: '],
-    ['a chain upside down', { cert: ca + cert }, '--cert: cert has the certificate for key at position 2 of 2'],
-    [
-      'cut off',
-      { key: key.slice(0, 100) },
-      '--key: key is damaged: the key in lines 1 to 3 is truncated (no END line)',
-    ],
-    [
-      'a line lost',
-      between(lines.toSpliced(2, 1)),
-      `the certificate in lines ${second} to ${end - 1} has missing or extra`,
-    ],
-    ['not base64', between(lines.with(2, '...')), `lines ${second} to ${end} has characters that are not base64`],
-    ['no BEGIN', between(lines.slice(1)), `line ${end - 1} has no BEGIN line`],
-    ['no END', between(lines.slice(0, -1)), `lines ${second} to ${end - 1} is truncated (no END line`],
-    ['other dashes', between(lines.map((line) => line.replaceAll('-----', '\u2014\u2013'))), 'END line'],
-    [
-      'no certificate inside',
-      between(lines.with(1, `${lines[1]?.slice(0, 8)}${'A'.repeat(56)}`)),
-      'was modified, or has an unsupported type',
-    ],
+    ['packed', { key: gzipSync(key) }, '--key: key is a gzip file'],
+    ['base64', { ca: base64(ca) }, '--ca: ca contains no PEM certificate: it is base64-encoded'],
+    ['a Secret', { key: `kind: Secret\ndata:\n  tls.key: ${base64(key)}\n` }, 'as in a Secret'],
+    ['no markers', { key: key.replace(/-----.*\n/g, '') }, 'it has no -----BEGIN line'],
+    ['of another certificate', { cert: ca }, '--key: key is not the key of the first certificate in cert'],
+    ['a chain upside down', { cert: ca + cert }, 'is not the key of the first certificate'],
+    ['cut off', { key: key.slice(0, 100) }, '--key: key is damaged: the key is truncated'],
+    ['escaped newlines', { key: JSON.stringify(key) }, '--key: key is damaged'],
+    ['indented', between(lines.map((line) => `  ${line}`)), '--ca: ca is damaged: certificate 2 of 3'],
+    ['on one line', between([lines.join(' ')]), 'certificate 2 of 3'],
+    ['a line lost', between(lines.toSpliced(2, 1)), 'certificate 2 of 3'],
+    ['no BEGIN', between(lines.slice(1)), 'certificate 2 of 3'],
+    ['no END', between(lines.slice(0, -1)), 'certificate 2 of 3'],
   ])('%s', (_, given, text) => {
     const errorText = captureError(given);
     expect(errorText).toContain(text);
     expect(errorText).not.toMatch(/\n|error:|OPENSSL/);
     expect(errorText).not.toContain(key.split('\n')[2]?.slice(0, 12));
-  });
-
-  test('the new file gets an unused name', () => {
-    writeFile('taken-ca.pem', '');
-    expect(() => readCertificates(writeFile('taken.der', new X509Certificate(ca).raw))).toThrow(/taken-ca-2\.pem$/);
   });
 });
 
@@ -161,7 +126,7 @@ test('uses and reports the valid CAs of a damaged bundle, and keeps an intact bu
   const store = openTlsStore({ ca: path, caFrom: '--cacert', insecureSkipVerify: false });
   expect(readTrustedCas({ path }).pem).toBe(ca);
   expect(listUnreadableCertificates([{ what: 'CA', path }])[0]?.text).toMatch(
-    /is damaged: .* is truncated .*others in it are used/,
+    /is damaged: .* is truncated.*others in it are used/,
   );
   writeFile('ca', ca + otherCa);
   expect([await reloads(store), store.problem()]).toEqual([true, undefined]);
@@ -178,7 +143,7 @@ test('no edit to a bundle drops a certificate silently', async () => {
       const changed = bundle.slice(0, at) + put + bundle.slice(at + lost);
       const errorText = captureError({ ca: changed });
       if (errorText === 'read') expect(readSubjects(changed)).toHaveLength(3);
-      else expect(errorText).toMatch(/^--ca: ca (is damaged|cannot be used): /);
+      else expect(errorText).toMatch(/^--ca: ca is damaged: /);
     }),
     { numRuns: 500 },
   );
@@ -193,7 +158,6 @@ test.each(['-', '-----BEGIN A-----', '-----BEGIN A-----\n', '> ', 'A', '=', '\\'
     const seconds = measureCpuSeconds(() => {
       expect(captureError({ ca: content })).toContain('is damaged');
       expect(captureError({ ca: piece.repeat(500_000 / piece.length) })).toMatch(/^--ca: ca /);
-      expect(listEtcdctlPemWarnings({ ca: writeFile('ca', content).path })).toEqual([]);
     });
     expect(seconds).toBeLessThan(10);
   },

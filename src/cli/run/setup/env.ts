@@ -9,7 +9,7 @@ import { listProxiedHosts, readShellProxy } from '../../../model/commands/proxy.
 import { explainFailedSetup } from '../../../model/view/failed-discovery.ts';
 import { listVotersLeaderLast } from '../../../model/view/members/members.ts';
 import type { ClusterView } from '../../../model/view/view.ts';
-import { listEtcdctlPemWarnings } from '../../../system/pem/etcdctl-compatibility.ts';
+import { listEtcdctlPemWarnings } from '../../../system/pem/pem-files.ts';
 import { clean, cleanLines } from '../../../text/clean.ts';
 import { UsageError } from '../../../text/errors.ts';
 import { quoteShellArg } from '../../../util/strings.ts';
