@@ -4,7 +4,7 @@ inputs:
   - directory: src/collector/transport/grpc
 plugins:
   - local: protoc-gen-es
-    out: test/collector/transport/grpc/gen
+    out: src/collector/transport/grpc/gen
     opt:
       - target=ts
       - import_extension=ts

@@ -1,8 +1,8 @@
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { crc32c } from '../collector/etcd-files/crc32c.ts';
+import { noBytes, readBytesField, readNumberField } from '../collector/etcd-files/protobuf-fields.ts';
 import { isWalFile, listWalFiles } from '../collector/etcd-files/wal-file.ts';
-import { bytesField, decodeMessage, uint32 } from '../collector/transport/grpc/responses.ts';
 import { getErrnoCode } from '../system/errno.ts';
 import { standardInput } from '../system/input/open-file.ts';
 import { fileErrorMessages, readRegularFile } from '../system/regular-file.ts';
@@ -146,8 +146,9 @@ function listReceivedDatabases(directory: string): number[] {
 /** A raft snapshot has crc=1 and data=2. It holds the members and, up to etcd 3.5, the v2 store. */
 function isSnapshotIntact(path: string): boolean {
   try {
-    const { crc, data } = decodeMessage({ crc: uint32(1), data: bytesField(2) }, readRegularFile(path));
-    return data.length > 0 && crc32c(data) === crc;
+    const snapshot = readRegularFile(path);
+    const data = readBytesField(snapshot, 2) ?? noBytes;
+    return data.length > 0 && crc32c(data) === readNumberField(snapshot, 1);
   } catch {
     return false;
   }

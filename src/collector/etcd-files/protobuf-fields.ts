@@ -45,6 +45,18 @@ export function readNumberField(message: Uint8Array, field: number): number | un
   return found;
 }
 
+/** Reads an ID, which does not fit a number. Returns 0 if the field is missing. */
+export function readUint64Field(message: Uint8Array, field: number): bigint {
+  const reader = new BinaryReader(message);
+  let found = 0n;
+  while (reader.pos < reader.len) {
+    const [number, wire] = reader.tag();
+    if (number === field && wire === WireType.Varint) found = BigInt(reader.uint64());
+    else reader.skip(wire, number);
+  }
+  return found;
+}
+
 /** Returns '' if the field is missing. */
 export const readStringField = (message: Uint8Array, field: number): string =>
   decodeUtf8(readBytesField(message, field) ?? noBytes);

@@ -1,4 +1,3 @@
-import { decodeMessage, uint64 } from '../transport/grpc/responses.ts';
 import type { KeyWrite } from '../transport/key-write.ts';
 import {
   decodeUtf8,
@@ -8,6 +7,7 @@ import {
   readBytesField,
   readFieldPair,
   readStringField,
+  readUint64Field,
 } from './protobuf-fields.ts';
 import type { RaftEntry } from './wal-file.ts';
 
@@ -144,7 +144,7 @@ export function readAnnouncement({ type, data }: RaftEntry): string | undefined 
   try {
     if (data[0] === v2FirstByte) return /^\/0\/members\/([0-9a-f]+)\/attributes$/.exec(readStringField(data, 3))?.[1];
     const request = readBytesField(data, memberAttributesField);
-    return request && decodeMessage({ memberId: uint64(1) }, request).memberId.toString(16);
+    return request && readUint64Field(request, 1).toString(16);
   } catch {
     return undefined;
   }

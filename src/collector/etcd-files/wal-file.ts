@@ -1,7 +1,6 @@
 import { closeSync, fstatSync, readdirSync, readSync } from 'node:fs';
 import { openRegularFile } from '../../system/guarded-fs/direct-calls.ts';
-import { decodeMessage, uint64 } from '../transport/grpc/responses.ts';
-import { forEachField, readNumberField } from './protobuf-fields.ts';
+import { forEachField, readNumberField, readUint64Field } from './protobuf-fields.ts';
 import { createRecordParser, type WalRecord, walChunkBytes } from './record-parser.ts';
 
 /** An open WAL file, which etcd can still be appending to. */
@@ -77,8 +76,7 @@ export type WalOwner = { readonly memberId: string; readonly clusterId: string }
 
 /** A metadata record has node=1 and cluster=2. */
 export function readWalOwner(metadata: Uint8Array): WalOwner {
-  const { node, cluster } = decodeMessage({ node: uint64(1), cluster: uint64(2) }, metadata);
-  return { memberId: node.toString(16), clusterId: cluster.toString(16) };
+  return { memberId: readUint64Field(metadata, 1).toString(16), clusterId: readUint64Field(metadata, 2).toString(16) };
 }
 
 /** A raft HardState has term=1 and commit=3. */

@@ -18,7 +18,7 @@ import { shorten } from '../../text/shorten.ts';
 import { toEndpointKey } from '../transport/endpoint.ts';
 import { toSampleError } from '../transport/etcd-error.ts';
 import type { ListedMember } from '../transport/grpc/etcd-client.ts';
-import type { Responder } from '../transport/grpc/responses.ts';
+import type { Responder } from '../transport/grpc/responder.ts';
 import { listMemberAddresses } from '../transport/member-addresses.ts';
 
 export type KnownCluster = ReturnType<typeof createKnownCluster>;

@@ -7,7 +7,7 @@ import type { PeerDaemonAccess } from '../peer-daemons/peer-daemons.ts';
 import { createPeerMetrics } from '../peer-daemons/peer-metrics.ts';
 import { EtcdError, toSampleError } from '../transport/etcd-error.ts';
 import type { EtcdClient, ListedMember } from '../transport/grpc/etcd-client.ts';
-import type { Responder } from '../transport/grpc/responses.ts';
+import type { Responder } from '../transport/grpc/responder.ts';
 import { isDenied } from '../transport/grpc/rpc-errors.ts';
 import { collectMemberHosts } from '../transport/member-addresses.ts';
 import { createMetricsSource } from './metrics-source.ts';

@@ -1,3 +1,4 @@
+import { Code } from '@connectrpc/connect';
 import { timings } from '../../model/core/timings.ts';
 import { isLearner, seesLeader } from '../../model/sample/access.ts';
 import { findHighestStatus, findLeaderSample } from '../../model/sample/raft-status.ts';
@@ -5,7 +6,6 @@ import type { ClusterSample, LinearizableSample, MemberSample } from '../../mode
 import { waitAtMost } from '../../system/deadline.ts';
 import { EtcdError, toSampleError } from '../transport/etcd-error.ts';
 import type { EtcdClient, KeyWithValue } from '../transport/grpc/etcd-client.ts';
-import { grpcCodes } from '../transport/grpc/grpc-call.ts';
 import { isDenied, needsNewToken } from '../transport/grpc/rpc-errors.ts';
 import { decodeLock, lockKey } from '../transport/lock-key.ts';
 
@@ -157,8 +157,7 @@ async function sendRead(client: EtcdClient, deadlineMs: number, signal: AbortSig
     return { result: { at, seconds }, lock };
   } catch (error) {
     // etcd checks permissions last, so the member has done all the work of a read.
-    const isServed =
-      needsNewToken(error) || (error instanceof EtcdError && error.grpcCode === grpcCodes.permissionDenied);
+    const isServed = needsNewToken(error) || (error instanceof EtcdError && error.grpcCode === Code.PermissionDenied);
     const seconds = (performance.now() - started) / 1000;
     return { result: isServed ? { at, seconds } : { at, error: toSampleError(error) }, isDenied: isDenied(error) };
   }

@@ -1,10 +1,12 @@
+import { fromBinary } from '@bufbuild/protobuf';
 import type { BoltFile } from '../../collector/etcd-files/bolt/bolt-file.ts';
 import { parseBoltPages } from '../../collector/etcd-files/bolt/parse-pages.ts';
 import { crc32c } from '../../collector/etcd-files/crc32c.ts';
 import { type DatabaseMeta, readMetaEntry, readRevision } from '../../collector/etcd-files/database-entries.ts';
 import { isSecretKey } from '../../collector/etcd-files/keys.ts';
 import type { WalOwner } from '../../collector/etcd-files/wal-file.ts';
-import { decodeMessage, type KeyValue, keyValue } from '../../collector/transport/grpc/responses.ts';
+import type { KeyWithValue } from '../../collector/transport/grpc/etcd-client.ts';
+import { KeyValueSchema } from '../../collector/transport/grpc/gen/etcd_pb.ts';
 import { readStoredMember } from '../../inspect/member-fields.ts';
 import type { KeyRevision, StoredHistory } from '../../inspect/model/data-history.ts';
 import type { StoredMember } from '../../inspect/model/database.ts';
@@ -61,7 +63,7 @@ function readWrites(bolt: BoltFile, direction: 'forward' | 'backward'): StoredHi
     revision = Math.max(revision, parsed?.revision ?? 0);
     // A restore that raises the revision stores an empty entry.
     if (parsed === undefined || parsed.isTombstone || value.length === 0) return;
-    const stored = decodeMessage(keyValue, value);
+    const stored = fromBinary(KeyValueSchema, value);
     if (!isSecretKey(stored.key)) writes.push({ key: Uint8Array.from(stored.key), ...toKeyRevision(stored) });
   };
   for (const _ of bolt.readBucket('key', visit, direction).take(maxPages)) if (writes.length >= maxWrites) break;
@@ -69,7 +71,7 @@ function readWrites(bolt: BoltFile, direction: 'forward' | 'backward'): StoredHi
   return { revision, writes: direction === 'forward' ? writes.slice(0, maxWrites) : writes.slice(-maxWrites) };
 }
 
-export const toKeyRevision = ({ createRevision, modRevision, value }: KeyValue): KeyRevision => ({
+export const toKeyRevision = ({ createRevision, modRevision, value }: KeyWithValue): KeyRevision => ({
   created: Number(createRevision),
   modified: Number(modRevision),
   checksum: crc32c(value),

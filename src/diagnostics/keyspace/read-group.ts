@@ -1,6 +1,6 @@
+import { Code } from '@connectrpc/connect';
 import { decodeUtf8 } from '../../collector/etcd-files/protobuf-fields.ts';
 import { EtcdError } from '../../collector/transport/etcd-error.ts';
-import { grpcCodes } from '../../collector/transport/grpc/grpc-call.ts';
 import type { KeyRange } from '../../collector/transport/grpc/rpcs.ts';
 import { walkRange } from '../../collector/transport/grpc/walk-range.ts';
 import { maskKey } from '../../text/key-mask.ts';
@@ -59,7 +59,7 @@ export async function fetchSizes(
     totals.received += sumBy(response.keys, ({ key, valueBytes }) => key.length + valueBytes);
     return response;
   } catch (error) {
-    if (!(error instanceof EtcdError && error.grpcCode === grpcCodes.resourceExhausted)) throw error;
+    if (!(error instanceof EtcdError && error.grpcCode === Code.ResourceExhausted)) throw error;
   }
   totals.received += oversizedBytes;
   if (request.limit > 1) return fetchSizes(fetchKeys, { ...request, limit: 1 }, totals);

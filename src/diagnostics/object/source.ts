@@ -1,4 +1,5 @@
-import { decodeMessage, keyValue } from '../../collector/transport/grpc/responses.ts';
+import { fromBinary } from '@bufbuild/protobuf';
+import { KeyValueSchema } from '../../collector/transport/grpc/gen/etcd_pb.ts';
 import { findKeyInFile } from '../../inspect/keys/open-database.ts';
 import { getErrnoCode } from '../../system/errno.ts';
 import { describeFileError, InputError } from '../../system/input/input-error.ts';
@@ -17,7 +18,7 @@ export const createDatabaseSource =
   (path: string, key: string): ObjectSource =>
   async (signal, onProblem) => {
     const record = await findKeyInFile(path, key, signal, onProblem);
-    return record ? [{ ...decodeMessage(keyValue, record), key }] : [];
+    return record ? [{ ...fromBinary(KeyValueSchema, record), key }] : [];
   };
 
 /** Reads the output of `etcdctl get` from a file or stdin. */

@@ -1,7 +1,7 @@
 import { createAuthorFinder, type findAuthor } from '../../collector/etcd-files/authorship.ts';
 import { escapeKey } from '../../collector/etcd-files/keys.ts';
 import { parseLeaseRenewal } from '../../collector/etcd-files/kubernetes-objects.ts';
-import { readBytesField } from '../../collector/etcd-files/protobuf-fields.ts';
+import { readBytesField, readUint64Field } from '../../collector/etcd-files/protobuf-fields.ts';
 import {
   classifyEntry,
   decodeWrite,
@@ -10,7 +10,6 @@ import {
 } from '../../collector/etcd-files/raft-requests.ts';
 import type { IsServerName } from '../../collector/etcd-files/server-names.ts';
 import type { RaftEntry } from '../../collector/etcd-files/wal-file.ts';
-import { bool, decodeMessage, uint64 } from '../../collector/transport/grpc/responses.ts';
 import { shorten } from '../../text/shorten.ts';
 import type { DetailedEntry, DetailedWrite } from '../model/wal.ts';
 import { describeWrite } from '../wal/describe-entry.ts';
@@ -48,7 +47,7 @@ function decodeWalEntry(entry: RaftEntry, context: DecodeContext): DetailedEntry
   }
 }
 
-const putFields = { lease: uint64(3), ignoreValue: bool(5), ignoreLease: bool(6) };
+const putFields = { lease: 3, ignoreValue: 5, ignoreLease: 6 };
 
 function decodeOperation(
   operation: KeyOperation,
@@ -62,7 +61,9 @@ function decodeOperation(
     const end = readBytesField(message, 2);
     return { ...described, end: end?.length ? escapeKey(end) : undefined };
   }
-  const { lease, ignoreValue, ignoreLease } = decodeMessage(putFields, message);
+  const lease = readUint64Field(message, putFields.lease);
+  const ignoreValue = readUint64Field(message, putFields.ignoreValue) !== 0n;
+  const ignoreLease = readUint64Field(message, putFields.ignoreLease) !== 0n;
   const renewed = controlPlaneLease.test(described.key) ? parseLeaseRenewal(write.value) : undefined;
   const renewedAt = renewed && Math.floor(renewed / 1000);
   return {
@@ -87,5 +88,5 @@ const leaseFields: Readonly<Record<string, readonly [request: number, lease: num
 function readLeaseId(kind: string, data: Uint8Array): string | undefined {
   const fields = leaseFields[kind];
   const request = fields && readBytesField(data, fields[0]);
-  return request && formatLeaseId(decodeMessage({ id: uint64(fields[1]) }, request).id);
+  return request && formatLeaseId(readUint64Field(request, fields[1]));
 }

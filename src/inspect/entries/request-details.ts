@@ -5,9 +5,9 @@ import {
   readBytesField,
   readNumberField,
   readStringField,
+  readUint64Field,
 } from '../../collector/etcd-files/protobuf-fields.ts';
 import type { RaftEntry } from '../../collector/etcd-files/wal-file.ts';
-import { decodeMessage, int64, uint64 } from '../../collector/transport/grpc/responses.ts';
 import { getNested, tryParseJson } from '../../util/json.ts';
 import { formatOptionalId, pickMemberFields, pickVersion } from '../member-fields.ts';
 import type { EntryDetails } from '../model/entry-details.ts';
@@ -43,7 +43,7 @@ function decodeMemberChange(change: Uint8Array): EntryDetails {
   const context = tryParseJson(readStringField(change, 4));
   const action = getNested(context, 'isPromote') === true ? 'promote' : memberActions[type];
   const learner = action === 'add' ? type === 3 : undefined;
-  return { action, memberId: formatOptionalId(readId(change, 3)), learner, ...pickMemberFields(context) };
+  return { action, memberId: formatOptionalId(readUint64Field(change, 3)), learner, ...pickMemberFields(context) };
 }
 
 /** A v2 request has path=3 and value=4. Other paths hold client data. */
@@ -63,17 +63,17 @@ const requestDecoders: Readonly<Record<number, (request: Uint8Array) => EntryDet
     return {
       action: ['list', 'raise', 'disarm'][readNumberField(alarm, 1) ?? 0],
       alarm: type ? formatAlarmType(type) : undefined,
-      memberId: formatOptionalId(readId(alarm, 2)),
+      memberId: formatOptionalId(readUint64Field(alarm, 2)),
     };
   },
   11: (checkpoints) => ({
-    leases: readRepeated(checkpoints, 1).flatMap((checkpoint) => formatLeaseId(readId(checkpoint, 1)) ?? []),
+    leases: readRepeated(checkpoints, 1).flatMap((checkpoint) => formatLeaseId(readUint64Field(checkpoint, 1)) ?? []),
   }),
   1300: (cluster) => ({ version: pickVersion(readStringField(cluster, 1)) }),
   1301: (member) => {
     const attributes = readBytesField(member, 2) ?? new Uint8Array();
     const [name, clientURLs] = [readStringField(attributes, 1), readRepeated(attributes, 2).map(decodeUtf8)];
-    return { memberId: formatOptionalId(readId(member, 1)), ...pickMemberFields({ name, clientURLs }) };
+    return { memberId: formatOptionalId(readUint64Field(member, 1)), ...pickMemberFields({ name, clientURLs }) };
   },
   1302: (downgrade) => ({
     enabled: readNumberField(downgrade, 1) === 1,
@@ -102,10 +102,8 @@ const authActions: Readonly<Record<number, string>> = {
   1204: 'role revoke-permission',
 };
 
-const readId = (message: Uint8Array, field: number): bigint => decodeMessage({ id: uint64(field) }, message).id;
-
 const readSigned = (message: Uint8Array, field: number): number =>
-  Number(decodeMessage({ value: int64(field) }, message).value);
+  Number(BigInt.asIntN(64, readUint64Field(message, field)));
 
 function readRepeated(message: Uint8Array, field: number): Uint8Array[] {
   const values: Uint8Array[] = [];

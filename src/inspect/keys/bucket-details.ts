@@ -1,6 +1,5 @@
 import { formatAlarmType, readMetaEntry, readRevision } from '../../collector/etcd-files/database-entries.ts';
-import { readNumberField } from '../../collector/etcd-files/protobuf-fields.ts';
-import { decodeMessage, uint32, uint64 } from '../../collector/transport/grpc/responses.ts';
+import { readNumberField, readUint64Field } from '../../collector/etcd-files/protobuf-fields.ts';
 import { tryOr } from '../../system/try-or.ts';
 import { formatOptionalId, pickMemberFields, pickVersion } from '../member-fields.ts';
 import type { EntryDetails } from '../model/entry-details.ts';
@@ -63,7 +62,9 @@ const bucketDecoders: Readonly<Record<string, Decoder>> = {
       ? { ttlSeconds: readNumberField(value, 2), remainingSeconds: readNumberField(value, 3) }
       : undefined,
   alarm: (key) => {
-    const { member, type } = decodeMessage({ member: uint64(1), type: uint32(2) }, key);
-    return { alarm: formatAlarmType(type), memberId: formatOptionalId(member) };
+    return {
+      alarm: formatAlarmType(readNumberField(key, 2) ?? 0),
+      memberId: formatOptionalId(readUint64Field(key, 1)),
+    };
   },
 };

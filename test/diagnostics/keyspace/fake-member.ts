@@ -1,5 +1,5 @@
+import { Code } from '@connectrpc/connect';
 import { EtcdError } from '../../../src/collector/transport/etcd-error.ts';
-import { grpcCodes } from '../../../src/collector/transport/grpc/grpc-call.ts';
 import type { FetchKeys } from '../../../src/diagnostics/keyspace/find-groups.ts';
 import { sumBy } from '../../../src/util/math.ts';
 
@@ -35,7 +35,7 @@ export function createFakeMember(objects: readonly StoredObject[]) {
     cost.bytes += Math.min(sumSizes(keys), maxResponseBytes);
     cost.maxKeys = Math.max(cost.maxKeys, keys.length);
     if (sumSizes(keys) > maxResponseBytes)
-      throw new EtcdError('rpc', 'the response is larger than 4 MiB', { grpcCode: grpcCodes.resourceExhausted });
+      throw new EtcdError('rpc', 'the response is larger than 4 MiB', { grpcCode: Code.ResourceExhausted });
     return { count, keys };
   };
   return { fetchKeys, cost };

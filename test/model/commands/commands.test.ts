@@ -28,7 +28,7 @@ describe('a command', () => {
       one,
       'member list',
     );
-    expect(formatStep(step)).toContain('with unencrypted copies of the TLS files (see etcdoc env)');
+    expect(formatStep(step)).toContain('with ASCII copies of the TLS files (see etcdoc env)');
   });
 
   test('names the user and never a password', () => {

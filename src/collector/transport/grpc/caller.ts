@@ -1,12 +1,14 @@
+import { ConnectError } from '@connectrpc/connect';
 import { raceAbort, startDeadline, waitAtMost } from '../../../system/deadline.ts';
 import type { Connection } from '../connection.ts';
 import { parseEndpoint } from '../endpoint.ts';
 import { createDeadlineErrors, EtcdError } from '../etcd-error.ts';
 import type { TlsStore } from '../tls-store.ts';
 import type { Authenticate, PasswordRule, TokenCache } from './credentials.ts';
-import { type CallOptions, type GrpcCall, type GrpcCallOptions, grpcCodes, RpcFailure } from './grpc-call.ts';
+import type { StatusResponse } from './gen/etcd_pb.ts';
+import type { CallOptions, GrpcCall, GrpcCallOptions } from './grpc-call.ts';
 import { createHttp2Link, type Http2Connection, type Http2Link } from './http2-link.ts';
-import { type Responder, type StatusResponse, toResponder } from './responses.ts';
+import { type Responder, toResponder } from './responder.ts';
 import { explainRpcFailure, isDenied, isNoLeader, LeaderlessError, needsNewToken } from './rpc-errors.ts';
 import { rpcs } from './rpcs.ts';
 
@@ -68,14 +70,17 @@ export function createCaller(endpoint: string, context: ClientContext): Caller {
 
   const toEtcdError = (error: unknown) => {
     if (error instanceof EtcdError) return error;
-    const status = error instanceof RpcFailure ? error : new RpcFailure(grpcCodes.unknown, String(error), error);
-    return explainRpcFailure(status, { url, tls: context.tls.current(), hasReceivedData: link.hasReceivedData() });
+    return explainRpcFailure(ConnectError.from(error), {
+      url,
+      tls: context.tls.current(),
+      hasReceivedData: link.hasReceivedData(),
+    });
   };
 
   /** Credentials wait until the server has spoken HTTP/2, because the port can expect TLS or not be etcd's at all. */
   const connect = async (): Promise<Http2Connection> => {
     const connection = await link.connect();
-    if (context.tokens.hasUser) await connection.serverSettings.catch(throwConnectionFailure);
+    if (context.tokens.hasUser) await connection.serverSettings;
     return connection;
   };
 
@@ -219,10 +224,6 @@ export function createCaller(endpoint: string, context: ClientContext): Caller {
   };
 
   return { link, send };
-}
-
-function throwConnectionFailure(error: Error): never {
-  throw new RpcFailure(grpcCodes.unavailable, error.message, error);
 }
 
 /**

@@ -1,4 +1,5 @@
 import type { X509Certificate } from 'node:crypto';
+import { Code, ConnectError } from '@connectrpc/connect';
 import { knownAlarms } from '../../../model/sample/alarms.ts';
 import type { StatusSample } from '../../../model/sample/sample.ts';
 import { shorten, shortenAll } from '../../../text/shorten.ts';
@@ -7,16 +8,10 @@ import { StalledConnectionError, sendHedged } from '../hedged-request.ts';
 import type { KeyWrite } from '../key-write.ts';
 import { readCommonName } from '../tls-errors.ts';
 import { callStatus } from './caller.ts';
-import { type GrpcCall, grpcCodes, RpcFailure } from './grpc-call.ts';
+import type { KeyValue, Member, StatusResponse, WatchResponse } from './gen/etcd_pb.ts';
+import type { GrpcCall } from './grpc-call.ts';
 import { createMemberCaller, type MemberCaller, type MemberContext } from './member-caller.ts';
-import {
-  type KeyValue,
-  type MemberMessage,
-  type StatusResponse,
-  toHexId,
-  toResponder,
-  type WatchResponse,
-} from './responses.ts';
+import { toHexId, toResponder } from './responder.ts';
 import { type KeyRange, type RangeRequest, rpcs } from './rpcs.ts';
 
 /** An entry of the member list. The ID is lowercase hex. */
@@ -28,7 +23,9 @@ export type ListedMember = {
   readonly learner: boolean;
 };
 
-export type KeyWithValue = Omit<KeyValue, 'key'>;
+export type StoredKey = Readonly<Omit<KeyValue, '$typeName' | '$unknown'>>;
+
+export type KeyWithValue = Omit<StoredKey, 'key'>;
 
 export type SnapshotPart = { readonly bytes: Uint8Array; readonly remainingBytes: number };
 
@@ -85,24 +82,35 @@ export function createEtcdClient(endpoint: string, context: MemberContext) {
     keys: async ({ limit, ...range }: KeysRequest, deadlineMs: number, signal?: AbortSignal) => {
       const request = { ...range, limit: BigInt(limit), serializable: true };
       const { message } = await send(rpcs.range(request), deadlineMs, signal);
-      return { count: Number(message.count), keys: message.kvs.map((kv) => ({ key: kv.key, valueBytes: kv.value })) };
+      return {
+        count: Number(message.count),
+        keys: message.kvs.map((kv) => ({ key: kv.key, valueBytes: kv.value.length })),
+      };
     },
     /** A serializable read of one key that the user wants to see. Returns undefined if it does not exist. */
     get: async (key: Uint8Array, deadlineMs: number, signal?: AbortSignal): Promise<KeyWithValue | undefined> => {
       const request = { key, limit: 1n, serializable: true, want: 'values' } as const;
-      return (await send(rpcs.get(request), deadlineMs, signal)).message.kvs[0];
+      return (await send(rpcs.range(request), deadlineMs, signal)).message.kvs[0];
     },
     /** Reads a range with its values, serializable by default. */
     values: async ({ limit, want = 'values', serializable = true, ...range }: ValuesRequest, deadlineMs: number) => {
       const request = { ...range, want, limit: BigInt(limit), serializable };
-      const { header, count, kvs, more } = (await send(rpcs.get(request), deadlineMs)).message;
+      const { header, count, kvs, more } = (await send(rpcs.range(request), deadlineMs)).message;
       readCount += 1;
-      return { from: toResponder(header), revision: header?.revision ?? 0n, count: Number(count), kvs, more };
+      return {
+        from: toResponder(header),
+        revision: header?.revision ?? 0n,
+        count: Number(count),
+        kvs: kvs as readonly StoredKey[],
+        more,
+      };
     },
     /** A timed linearizable read of one key, which also shows whether consistent reads work. */
     getLinearizable: async (key: Uint8Array, deadlineMs: number, signal?: AbortSignal) => {
       const request = { key, limit: 1n, serializable: false, want: 'values' } as const;
-      const { message, seconds } = await sendToMember(rpcs.get(request), deadlineMs, signal, { keepsConnection: true });
+      const { message, seconds } = await sendToMember(rpcs.range(request), deadlineMs, signal, {
+        keepsConnection: true,
+      });
       readCount += 1;
       const found: KeyWithValue | undefined = message.kvs[0];
       return { seconds, found, revision: message.header?.revision ?? 0n };
@@ -136,7 +144,7 @@ export function createEtcdClient(endpoint: string, context: MemberContext) {
     },
     /** Revision 0 is the latest. */
     hashKv: async (revision: bigint, deadlineMs: number, signal?: AbortSignal) => {
-      const { message } = await sendToMember(rpcs.hashKV({ revision }), deadlineMs, signal);
+      const { message } = await sendToMember(rpcs.hashKV(revision), deadlineMs, signal);
       const { hash, compactRevision, header } = message;
       // Before 3.6, only the header shows which revision was the latest.
       return { hash, compactRevision, hashRevision: message.hashRevision || revision || (header?.revision ?? 0n) };
@@ -159,7 +167,7 @@ type WatchOptions = { durationMs: number; deadlineMs: number; signal?: AbortSign
 type KeysRequest = KeyRange & { readonly limit: number; readonly want: RangeRequest['want'] };
 
 function toWrites({ events, canceled, cancelReason }: WatchResponse): readonly KeyWrite[] {
-  if (canceled) throw new RpcFailure(grpcCodes.unknown, cancelReason || 'the member closed the watch');
+  if (canceled) throw new ConnectError(cancelReason || 'the member closed the watch', Code.Unknown);
   return events.flatMap(({ type, kv }): KeyWrite[] => {
     if (kv === undefined) return [];
     const { key, value } = kv;
@@ -191,7 +199,7 @@ function toStatusSample(response: StatusResponse, rttSeconds: number, connectedM
   };
 }
 
-function toListedMember(member: MemberMessage): ListedMember {
+function toListedMember(member: Member): ListedMember {
   const { name, peerURLs, clientURLs, isLearner } = member;
   const urls = { peerUrls: shortenAll(peerURLs), clientUrls: shortenAll(clientURLs) };
   return { id: toHexId(member.ID) ?? '0', name: shorten(name), ...urls, learner: isLearner };

@@ -2,7 +2,7 @@ import { errorMessage } from '../../../text/errors.ts';
 import { EtcdError } from '../etcd-error.ts';
 import { type ClientContext, createCaller, type SendCall, WrongServerError } from './caller.ts';
 import type { Http2Link } from './http2-link.ts';
-import type { Responder } from './responses.ts';
+import type { Responder } from './responder.ts';
 
 /** The member that a call must reach. Behind a load balancer, each connection can lead to a different one. */
 export type TargetMember = {

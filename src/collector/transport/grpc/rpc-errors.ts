@@ -1,15 +1,17 @@
+import { Code, type ConnectError } from '@connectrpc/connect';
 import { etcdErrors, joinRegexes } from '../../../model/core/etcd-errors.ts';
 import type { ErrorCode } from '../../../model/sample/sample.ts';
 import { createClosedError, type FailureContext, toConnectionError } from '../connection-errors.ts';
 import { EtcdError } from '../etcd-error.ts';
-import { grpcCodes, type RpcFailure } from './grpc-call.ts';
 
 /** Converts a failed call to a user-facing error, from the server's status or the connection's failure. */
-export function explainRpcFailure(status: RpcFailure, context: FailureContext): EtcdError {
-  const { code, message, cause } = status;
+export function explainRpcFailure(status: ConnectError, context: FailureContext): EtcdError {
+  const { code, rawMessage: message, cause } = status;
   if (cause instanceof EtcdError) return cause;
-  const isClosed = /stream closed with error code|session has been destroyed|receiving a GOAWAY/i.test(message);
-  if (isClosed || code === grpcCodes.canceled) return createClosedError(context, cause);
+  const isClosed = /stream closed with error code|session has been destroyed|receiving a GOAWAY|missing status/i.test(
+    message,
+  );
+  if (isClosed || code === Code.Canceled) return createClosedError(context, cause);
   if (cause instanceof Error) {
     if (/PROTOCOL_ERROR|Protocol error|FRAME_SIZE/i.test(`${message} ${cause.message}`)) {
       const hint = context.url.protocol === 'http:' ? ` (TLS? try https://${context.url.host})` : '';
@@ -17,7 +19,8 @@ export function explainRpcFailure(status: RpcFailure, context: FailureContext): 
     }
     return toConnectionError(cause, context);
   }
-  if (/^HTTP \d+/.test(message)) return new EtcdError('rpc', `${context.url.host} does not speak gRPC (${message})`);
+  if (/^(?:HTTP \d+|unsupported content type)/.test(message))
+    return new EtcdError('rpc', `${context.url.host} does not speak gRPC (${message})`);
   const kind = isAuthFailure(status) ? 'auth' : 'rpc';
   return new EtcdError(kind, message, { cause, grpcCode: code, code: parseAuthCode(message) });
 }
@@ -36,7 +39,7 @@ export function needsNewToken(error: unknown): error is EtcdError & { readonly g
   if (!(error instanceof EtcdError) || error.grpcCode === undefined) return false;
   const { grpcCode, message, errorCode } = error;
   const lacksUser = errorCode === 'user-required' || errorCode === 'password-withheld';
-  return lacksUser || grpcCode === grpcCodes.unauthenticated || staleToken.test(message);
+  return lacksUser || grpcCode === Code.Unauthenticated || staleToken.test(message);
 }
 
 export const isDenied = (error: unknown): error is EtcdError => error instanceof EtcdError && error.kind === 'auth';
@@ -62,10 +65,10 @@ export class LeaderlessError extends EtcdError {
   }
 }
 
-function isAuthFailure({ code, message }: RpcFailure): boolean {
+function isAuthFailure({ code, rawMessage: message }: ConnectError): boolean {
   return (
-    code === grpcCodes.permissionDenied ||
-    code === grpcCodes.unauthenticated ||
+    code === Code.PermissionDenied ||
+    code === Code.Unauthenticated ||
     staleToken.test(message) ||
     message.includes('auth token') ||
     parseAuthCode(message) !== undefined

@@ -20,35 +20,32 @@ export function createWritingClient(endpoint: string, context: MemberContext) {
   return {
     /** Returns the lease ID. */
     grantLease: async (seconds: number, deadlineMs: number, signal?: AbortSignal) =>
-      (await send(writingRpcs.grantLease({ seconds }), deadlineMs, signal)).message.ID,
+      (await send(writingRpcs.grantLease(seconds), deadlineMs, signal)).message.ID,
     /** Like `grantLease`, but this member itself chooses the ID. */
     grantOwnLease: async (seconds: number, deadlineMs: number) =>
-      (await sendToMember(writingRpcs.grantLease({ seconds }), deadlineMs)).message.ID,
+      (await sendToMember(writingRpcs.grantLease(seconds), deadlineMs)).message.ID,
     /** Returns the latency in seconds. */
     put: async (put: PutRequest, deadlineMs: number, signal?: AbortSignal) =>
       (await send(writingRpcs.put(put), deadlineMs, signal)).seconds,
     /** Puts a key unless it has changed since `modRevision`. Returns whether it was put. */
     putIf: async (put: PutRequest, modRevision: bigint, deadlineMs: number) =>
-      (await send(writingRpcs.putIf({ ...put, modRevision }), deadlineMs)).message.succeeded,
-    delete: async (key: Uint8Array, deadlineMs: number) => void (await send(writingRpcs.delete({ key }), deadlineMs)),
+      (await send(writingRpcs.putIf(put, modRevision), deadlineMs)).message.succeeded,
+    delete: async (key: Uint8Array, deadlineMs: number) => void (await send(writingRpcs.delete(key), deadlineMs)),
     /** Returns whether the lease still existed. */
     renewLease: async (lease: bigint, deadlineMs: number) =>
-      (await send(writingRpcs.keepAlive({ lease }), deadlineMs)).message.TTL > 0n,
+      (await send(writingRpcs.keepAlive(lease), deadlineMs)).message.TTL > 0n,
     /**
      * Commits a raft entry through this member that changes nothing, by deleting a nonexistent key. etcd accepts this
      * with a full database, and checks permissions and the CORRUPT alarm only after the commit.
      */
     commitNoop: (deadlineMs: number) =>
-      ignoreError(
-        /permission denied|corrupt cluster/,
-        sendToMember(writingRpcs.delete({ key: missingKey }), deadlineMs),
-      ),
+      ignoreError(/permission denied|corrupt cluster/, sendToMember(writingRpcs.delete(missingKey), deadlineMs)),
     /** Also succeeds if the lease has already expired. */
     revokeLease: (lease: bigint, deadlineMs: number, signal?: AbortSignal) =>
-      ignoreError(/lease not found/, send(writingRpcs.revokeLease({ lease }), deadlineMs, signal)),
+      ignoreError(/lease not found/, send(writingRpcs.revokeLease(lease), deadlineMs, signal)),
     /** Resolves when this member has removed the older revisions, or if they were already compacted. */
     compact: (revision: bigint, deadlineMs: number, keepAlive: KeepAlive) => {
-      const call = withKeepAlive(writingRpcs.compact({ revision }), keepAlive);
+      const call = withKeepAlive(writingRpcs.compact(revision), keepAlive);
       return ignoreError(etcdErrors.compacted, withRootHint(sendToMember(call, deadlineMs)));
     },
     /** Blocks all other requests to the member, and continues even if the call is canceled. */
@@ -57,11 +54,11 @@ export function createWritingClient(endpoint: string, context: MemberContext) {
     },
     /** Must be sent to the leader. */
     moveLeader: async (to: string, deadlineMs: number) => {
-      await withRootHint(sendToMember(writingRpcs.moveLeader({ to: BigInt(`0x${to}`) }), deadlineMs));
+      await withRootHint(sendToMember(writingRpcs.moveLeader(BigInt(`0x${to}`)), deadlineMs));
     },
     /** Disarms one alarm of one member. ID 0 selects an alarm that belongs to no member. */
     disarm: async (type: KnownAlarm, id: string, deadlineMs: number) => {
-      await withRootHint(send(writingRpcs.disarm({ type, memberId: BigInt(`0x${id}`) }), deadlineMs));
+      await withRootHint(send(writingRpcs.disarm(type, BigInt(`0x${id}`)), deadlineMs));
     },
     close,
   };
