@@ -251,7 +251,7 @@ describe('TLS', () => {
       /two\.key is not the key of .*one\.crt: /,
     );
     expect(await captureFailure({ tls: { cert: one.key, key: one.key } })).toMatch(
-      /one\.key contains no certificate: it is a private key/,
+      /one\.key contains no PEM certificate: it has a PRIVATE KEY block/,
     );
   });
 });
