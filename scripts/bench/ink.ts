@@ -17,7 +17,6 @@ const starts = 9;
 /** The imports that the build redirects to src/ui/ink, and the files that they normally resolve to. */
 const originals: Readonly<Record<string, string>> = {
   './output.js': 'ink/build/output.js',
-  './log-update.js': 'ink/build/log-update.js',
   'string-width': 'string-width/index.js',
 };
 

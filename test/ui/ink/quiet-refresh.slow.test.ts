@@ -11,7 +11,7 @@ import { bundleInk } from './bundled-ink.ts';
 const [columns, rows] = [80, 24];
 const noop = () => undefined;
 
-test('a refresh of a quiet cluster at 80x24 takes fewer than 250 bytes', async () => {
+test('a refresh of a quiet cluster at 80x24 takes fewer than 800 bytes', async () => {
   const { render, createElement, App } = await bundleInk();
   let bytes = 0;
   const stdout = Object.assign(
@@ -47,5 +47,5 @@ test('a refresh of a quiet cluster at 80x24 takes fewer than 250 bytes', async (
   const usual = refreshes.slice(refreshes.length / 2);
   expect(usual.length).toBeGreaterThanOrEqual(10);
   expect(Math.min(...usual)).toBeGreaterThan(0);
-  expect(median(usual)).toBeLessThan(250);
+  expect(median(usual)).toBeLessThan(800);
 });

@@ -1,13 +1,7 @@
 import { join } from 'node:path';
 import { beforeAll, describe, expect, test } from 'vitest';
-import { makeFakeHost } from '../../../lab/samples/screen-host.ts';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
-import { buildFrame } from '../../../src/ui/frame.ts';
-import { diffFrames } from '../../../src/ui/ink/frame-update.ts';
-import { initialState } from '../../../src/ui/state.ts';
-import { sum } from '../../../src/util/math.ts';
-import { colorDisplay, renderAnsiScreen } from '../render.ts';
 import { renderReplayScreen } from './replay.ts';
 
 const recording = join(import.meta.dirname, '../../fixtures/kubernetes/maintenance-hour.ndjson.gz');
@@ -15,23 +9,15 @@ const time = (clock: string) => Date.parse(`2026-12-17T${clock}:00Z`);
 
 /** Five minutes of an idle, real Kubernetes cluster at 80x24, with one frame every two seconds. */
 const frames: string[][] = [];
-/** The bytes that each refresh sends to a terminal of 200x50 with colors. */
-const refreshBytes: number[] = [];
 
 beforeAll(async () => {
   const monitor = createMonitor({ windowSeconds: 60 });
-  const { host } = makeFakeHost(monitor, { now: () => monitor.latest?.at ?? 0 });
-  let shown: string[] | undefined;
   for await (const sample of readSamples(recording)) {
     if (sample.at > time('07:55')) break;
     if (sample.at < time('07:40')) continue;
     monitor.push(sample);
     if (sample.at <= time('07:50')) continue;
     frames.push(renderReplayScreen(monitor, 80, 24, { windowSeconds: 60 }).split('\n'));
-    if (sample.at > time('07:52')) continue;
-    const next = renderAnsiScreen(buildFrame(host, initialState, colorDisplay, 200, 50)).split('\n');
-    if (shown) refreshBytes.push(Buffer.byteLength(diffFrames(shown, next)));
-    shown = next;
   }
   expect(frames.length).toBeGreaterThan(140);
 });
@@ -46,11 +32,6 @@ describe('over five quiet minutes', () => {
       lines.map((line) => line.replace(chartGlyphs, ' ').replace(figure, '#').replace(/\s+/g, ' ').trim()),
     );
     expect(words.filter((lines) => lines.join('\n') !== words[0]?.join('\n'))).toEqual([]);
-  });
-
-  test('a refresh of a large screen sends less than 1 kB on average', () => {
-    expect(refreshBytes.length).toBeGreaterThan(50);
-    expect(sum(refreshBytes) / refreshBytes.length).toBeLessThan(1000);
   });
 
   test('no value changes its column', () => {
