@@ -64,7 +64,7 @@ async function prepareInClone(increment: string | undefined): Promise<string> {
     await run(clone, 'scripts/release/publish.sh', `v${version}`, '--notes');
     await step(`Setting version ${version}`, () => run(clone, 'npm', 'run', '--silent', 'generate'));
     await run(clone, process.execPath, 'scripts/release/record-release.ts');
-    await run(clone, 'node_modules/.bin/biome', 'format', '--write', `test/released/${version}`);
+    await run(clone, 'node_modules/.bin/biome', 'format', '--write', 'test/released');
     runGit(clone, 'add', '--all');
     return runGit(clone, 'diff-index', '--cached', '--binary', 'HEAD');
   } finally {

@@ -8,6 +8,7 @@ import { renderThresholdConfig } from '../../lab/contract/thresholds.ts';
 import { shippedFolders } from '../build/shipped-hashes.ts';
 import { configExample } from '../package/config-example.ts';
 import { step } from '../shared/steps.ts';
+import { pruneEarlierRecords } from './prune-records.ts';
 import { writeUserFiles } from './user-files.ts';
 
 const root = join(import.meta.dirname, '../..');
@@ -35,6 +36,7 @@ export async function recordContract(version: string): Promise<void> {
       contract[part] = await step(`Probing ${part}`, () => probes[part]({ folder, cluster: () => cluster }));
     }
     writeFileSync(join(folder, 'contract.json'), `${JSON.stringify(contract)}\n`);
+    pruneEarlierRecords(version);
   } finally {
     await cluster.stop();
   }

@@ -22,8 +22,6 @@ test.each([
   ['top', 'platform9'],
   ['check', 'legacy'],
   ['check', '--once'],
-  ['inspect', '--follow'],
-  ['inspect', '--from-index'],
   ['defrag', '--auto-disalarm'],
   ['defrag', '--keepalive-time'],
   ['diagnose', '--encode'],

@@ -98,12 +98,12 @@ test('the WAL has every counted write', async () => {
 
 test('--follow prints writes as they arrive, without values', async () => {
   const stop = new AbortController();
-  const followed = runProgram(['inspect', '--follow', member.dataDir], { signal: stop.signal, closeAfter: 150 });
+  const followed = runProgram(['entries', '--follow', member.dataDir], { signal: stop.signal, closeAfter: 150 });
   // `--follow` shows only entries written after it starts and does not signal that, so keep writing.
   const writing = setInterval(() => void member.api.put('/registry/secrets/shop/token', 'hidden'), 100);
   const { stdout } = await followed.finally(() => clearInterval(writing));
   stop.abort();
-  expect(stdout.split('\n')[1]).toMatch(/^ +\d+ +\d+ put +\d+B - +secrets shop\/token$/);
+  expect(stdout.split('\n')[1]).toMatch(/ put +\d+B - +\/registry\/secrets\/shop\/token$/);
   expect(stdout).not.toContain('hidden');
 });
 

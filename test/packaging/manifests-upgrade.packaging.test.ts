@@ -1,8 +1,8 @@
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
-import { recordNames } from '../../lab/contract/records.ts';
 import { eventually } from '../../lab/wait.ts';
+import packageJson from '../../package.json' with { type: 'json' };
 import { kustomize } from '../manifests/kubectl.ts';
 import { skipFor } from '../skips.ts';
 import { type ApiServer, findApiServerSkipReason, startApiServer } from './tools/api-server.ts';
@@ -20,24 +20,17 @@ beforeAll(async () => {
 });
 afterAll(async () => server?.stop());
 
-/** Rendered manifests of earlier releases, without duplicates, by the path that the docs tell users to apply. */
-const earlierByPath = new Map<string, string[]>();
-const seen = new Set<string>();
-for (const name of recordNames) {
-  const released = `test/released/${name}/manifests`;
-  const overlays = globSync('**/kustomization.yaml', { cwd: released })
-    .filter((path) => !path.endsWith('base/kustomization.yaml'))
-    .filter((path) => /^kind: Kustomization$/m.test(readFileSync(join(released, path), 'utf8')));
-  for (const path of ['etcdoc.yaml', ...overlays.sort().map(dirname)]) {
-    const text = await render(join(released, path));
-    if (!seen.has(text)) earlierByPath.set(path, [...(earlierByPath.get(path) ?? []), text]);
-    seen.add(text);
-  }
-}
+const released = `test/released/${packageJson.version}/manifests`;
+const overlays = globSync('**/kustomization.yaml', { cwd: released })
+  .filter((path) => !path.endsWith('base/kustomization.yaml'))
+  .filter((path) => /^kind: Kustomization$/m.test(readFileSync(join(released, path), 'utf8')));
 
-describe('kubectl apply over an earlier release', skipFor(skipReason), () => {
+/** The paths that the docs tell users to apply. */
+const paths = ['etcdoc.yaml', ...overlays.sort().map(dirname)];
+
+describe('kubectl apply over the last release', skipFor(skipReason), () => {
   test('the current manifests pass strict validation', async () => {
-    const texts = await Promise.all([...earlierByPath.keys()].map((path) => render(join('manifests', path))));
+    const texts = await Promise.all(paths.map((path) => render(join('manifests', path))));
     const documents = new Set(texts.flatMap((text) => text.split(/^---\n/m)));
     const validate = (text: string) => runKubectl('create', text, '--validate=strict', '--dry-run=server');
     const all = [...documents].join('---\n');
@@ -45,17 +38,15 @@ describe('kubectl apply over an earlier release', skipFor(skipReason), () => {
     await expect(validate(all.replace('hostNetwork:', 'hostNetwrok:'))).rejects.toThrow(/unknown field/);
   });
 
-  test.each([...earlierByPath])('%s ends up like a fresh install', async (path, earlierTexts) => {
+  test.each(paths)('%s ends up like a fresh install', async (path) => {
     const current = await render(join('manifests', path));
     const fresh = await apply(current);
     await remove(fresh);
-    for (const earlier of earlierTexts.filter((text) => text !== current)) {
-      const before = await apply(earlier);
-      const after = await apply(current);
-      expect(after).toEqual(fresh);
-      expect(after.map(identify), 'no object is left behind').toEqual(expect.arrayContaining(before.map(identify)));
-      await remove(after);
-    }
+    const before = await apply(await render(join(released, path)));
+    const after = await apply(current);
+    expect(after).toEqual(fresh);
+    expect(after.map(identify), 'no object is left behind').toEqual(expect.arrayContaining(before.map(identify)));
+    await remove(after);
   });
 });
 

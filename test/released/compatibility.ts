@@ -9,7 +9,7 @@ import { type Part, partsWithOwnInput, probes } from '../../lab/contract/parts.t
 import { locateRecord, recordNames } from '../../lab/contract/records.ts';
 import { exceptions } from './exceptions.ts';
 
-/** Tests that the program keeps one part of every release's contract, and that each exception is still needed. */
+/** Tests that the program keeps one part of each record's contract, and that each exception is still needed. */
 export function testCompatibility(part: Part, cluster: () => LabCluster = failWithoutCluster): void {
   const probe = (release: string) => probes[part]({ folder: locateRecord(release), cluster });
   let shared: Promise<Contract> | undefined;
@@ -18,7 +18,7 @@ export function testCompatibility(part: Part, cluster: () => LabCluster = failWi
     const lines = listRemoved(readContract(release)[part], await (shared ?? probe(release)));
     const allowed = exceptions.filter((one) => one.part === part && one.releases.includes(release));
     const broken = lines.filter((line) => allowed.every(({ removed }) => !removed.test(line)) && canHostProvide(line));
-    expect(broken, 'Restore these, or explain in test/released/exceptions.ts why they were wrong').toEqual([]);
+    expect(broken, 'Restore these, or explain in test/released/exceptions.ts what users gain').toEqual([]);
     const unused = allowed.filter(({ removed }) => !lines.some((line) => removed.test(line)));
     expect(unused, 'These exceptions match nothing').toEqual([]);
   });

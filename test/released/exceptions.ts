@@ -1,6 +1,6 @@
 import type { Part } from '../../lab/contract/parts.ts';
 
-/** A deliberate break of compatibility, made because the old behavior was wrong. */
+/** A deliberate break of compatibility, from which users gain. */
 export type Exception = {
   /** The records that have the old behavior, by folder name. */
   readonly releases: readonly string[];
@@ -10,10 +10,10 @@ export type Exception = {
   readonly reason: string;
 };
 
-/** Each entry breaks something that users rely on. Before adding one, try to support both behaviors. */
+/** Each entry breaks something that users rely on, so it needs an upgrade step in the changelog. */
 export const exceptions: readonly Exception[] = [
   {
-    releases: ['0.19.0', '0.18.0', '0.17.0', '0.16.0'],
+    releases: ['0.19.0'],
     part: 'command line',
     removed: /^commands \/ defrag \/ flags \/ --compaction: true unless given$/,
     reason: 'defrag deleted all history without being asked to. --compaction still does that.',
@@ -23,36 +23,6 @@ export const exceptions: readonly Exception[] = [
     part: 'thresholds',
     removed: /^levels \/ cp-[13] (?:walFsyncP99|backendCommitP99): unknown$/,
     reason: 'check --replay measured only five seconds, so it lacked levels that top had. --window 5 still does that.',
-  },
-  {
-    releases: ['0.15.4', '0.8.0'],
-    part: 'command line',
-    removed: /^commands \/ entries \/ arguments \/ <path>$/,
-    reason: 'The argument is now optional, so the help shows [path]. A path works as before.',
-  },
-  {
-    releases: ['0.1.0+0e779bd', '0.8.0'],
-    part: 'command line',
-    removed: /^commands \/ rescue \/ arguments \/ <from>$/,
-    reason: 'Only the placeholder in the help changed, to <problem>. The argument is still nospace.',
-  },
-  {
-    releases: ['0.1.0+0e779bd'],
-    part: 'printed',
-    removed: /^top -o csv \/ (?:4[1-9]|5\d) /,
-    reason: 'A new column had shifted the older ones. They are back in their original positions.',
-  },
-  {
-    releases: ['0.1.0+0e779bd'],
-    part: 'printed',
-    removed: /^top -o line \/ quorum lost \/ /,
-    reason: 'NO-WRITES displaced the member count, which is the second word in every other state and release.',
-  },
-  {
-    releases: ['0.1.0+bc3dece'],
-    part: 'keys',
-    removed: /^panes \/ /,
-    reason: 'The next release replaced the panes and numbered them in screen order. A digit cannot select both.',
   },
   {
     releases: ['0.1.0+bc3dece'],

@@ -48,7 +48,7 @@ export function normalizeInput(
     return text;
   }
   const expanded = /^~(\/|$)/.test(text) ? join(getHomeDirectory(env), text.slice(1)) : text;
-  const path = configFile === undefined ? expanded : resolveConfigPath(expanded, configFile);
+  const path = configFile === undefined || isAbsolute(expanded) ? expanded : resolve(dirname(configFile), expanded);
   if (secrets.length === 0 || pathExists(path)) return path;
   // Reports and alerts also name paths, so a secret must not get that far.
   if (!newFileFlags.includes(from) && (isKeyMaterial(text) || !/^[.~]*\/|\.[a-z]{2,6}$/.test(text)))
@@ -72,10 +72,6 @@ export function findCredentialPitfall(text: string): string | undefined {
     return `contains quotes: ${removeQuotesHint}`;
   return text === text.trim() ? undefined : 'has leading or trailing whitespace: remove it';
 }
-
-/** Resolves relative to the config file. For compatibility with 0.7, a match in the working directory wins. */
-const resolveConfigPath = (path: string, configFile: string): string =>
-  isAbsolute(path) || pathExists(path) ? path : resolve(dirname(configFile), path);
 
 /** Drops empty items, which template loops tend to leave. */
 export const splitCommaList = (text: string): string[] =>

@@ -110,30 +110,27 @@ test('finds a key in a range, a failed transaction and a lease expiry', async ()
   ]);
 });
 
-test.each(['entries', 'inspect'])(
-  '%s --follow reports the end of a lease granted before it started',
-  async (command) => {
-    const lease = await grant();
-    await etcdctl(['put', `/${command}/a`, 'x', '--lease', lease]);
-    let printed = '';
-    const stop = new AbortController();
-    const onStdout = (text: string) => {
-      printed = text;
-    };
-    const args = [command, member.dataDir, '--follow', '--prefix', `/${command}/`];
-    const followed = runProgram(args, { onStdout, signal: stop.signal });
-    try {
-      await eventually(async () => (await member.api.put(`/${command}/b`, 'x')) && printed.includes(`/${command}/b`));
-      await member.api.put('/elsewhere', 'x');
-      await etcdctl(['lease', 'revoke', lease]);
-      await eventually(() => printed.includes(`/${command}/a (lease ${lease} expired or was revoked)`));
-    } finally {
-      stop.abort();
-      await followed;
-    }
-    expect(printed).not.toMatch(/elsewhere|put .*\/a\n/);
-  },
-);
+test('--follow reports the end of a lease granted before it started', async () => {
+  const lease = await grant();
+  await etcdctl(['put', '/followed/a', 'x', '--lease', lease]);
+  let printed = '';
+  const stop = new AbortController();
+  const onStdout = (text: string) => {
+    printed = text;
+  };
+  const args = ['entries', member.dataDir, '--follow', '--prefix', '/followed/'];
+  const followed = runProgram(args, { onStdout, signal: stop.signal });
+  try {
+    await eventually(async () => (await member.api.put('/followed/b', 'x')) && printed.includes('/followed/b'));
+    await member.api.put('/elsewhere', 'x');
+    await etcdctl(['lease', 'revoke', lease]);
+    await eventually(() => printed.includes(`/followed/a (lease ${lease} expired or was revoked)`));
+  } finally {
+    stop.abort();
+    await followed;
+  }
+  expect(printed).not.toMatch(/elsewhere|put .*\/a\n/);
+});
 
 test('--follow with a start point prints past and new entries once each', async () => {
   const last = Number((await member.api.status()).raftIndex);

@@ -194,10 +194,7 @@ describe('a bad file', () => {
   test.each([
     [['cp-1/member/snap'], 'cp-1/member/snap: it is part of a data directory: etcdoc inspect cp-1'],
     [['nowhere.db'], 'nowhere.db: no such file or directory: check the path'],
-    [['--follow', 'nothing'], '--follow: there is no WAL in nothing: pass a data directory or a WAL directory'],
-    [['--follow', 'copied.db'], '--follow: there is no WAL in copied.db: pass a data directory or a WAL directory'],
     [['copied.db', '--wal-dir', 'cp-1'], '--wal-dir: it applies to a data directory: copied.db is not one'],
-    [['--follow', 'cp-1', 'cp-2'], '--follow: only one WAL can be followed: pass one path'],
   ])('%j is a usage error', async (args, line) => {
     expect(await inspect(...args)).toEqual({ code: 2, stdout: '', stderr: `etcdoc: ${line}\n` });
   });

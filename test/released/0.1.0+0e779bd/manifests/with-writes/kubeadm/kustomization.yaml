@@ -1,9 +1,0 @@
-# As manifests/with-certs/kubeadm, and who writes. Another data directory goes into log.yaml.
-apiVersion: kustomize.config.k8s.io/v1beta1
-kind: Kustomization
-resources:
-  - ../../with-certs/kubeadm
-components:
-  - ../component
-patches:
-  - path: log.yaml

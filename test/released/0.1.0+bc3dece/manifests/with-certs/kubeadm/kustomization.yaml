@@ -1,9 +1,0 @@
-# kubeadm: the certificate of its health check.
-apiVersion: kustomize.config.k8s.io/v1beta1
-kind: Kustomization
-resources:
-  - ../../base
-components:
-  - ../component
-patches:
-  - path: files.yaml

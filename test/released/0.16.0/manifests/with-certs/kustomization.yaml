@@ -1,5 +1,0 @@
-# This folder defaults to RKE2. For other distributions, apply manifests/with-certs/k3s, kubeadm or k0s.
-apiVersion: kustomize.config.k8s.io/v1beta1
-kind: Kustomization
-resources:
-  - rke2
