@@ -1,7 +1,7 @@
 import type { MemberClients } from '../collector/transport/member-clients.ts';
 import { explainIneligibility } from '../model/maintenance/voter-problems.ts';
 import { metricRegistry } from '../model/metrics/registry.ts';
-import { hasIssue } from '../model/view/members/member-state.ts';
+import { hasIssue, setIssue } from '../model/view/members/member-state.ts';
 import { isVoter } from '../model/view/quorum.ts';
 import type { ClusterView, MemberView } from '../model/view/view.ts';
 import { errorMessage } from '../text/errors.ts';
@@ -64,11 +64,13 @@ export const applyProbe = (view: ClusterView, probe: WriteProbe): ClusterView =>
   members: view.members.map((member) => {
     const result = probe.get(member.id);
     if (result === undefined && member.sample.status === undefined) return member;
+    const slowWriteSeconds = typeof result === 'object' && 'slow' in result ? result.slow : undefined;
     return {
       ...member,
+      state: setIssue(member.state, 'slow-test-write', slowWriteSeconds !== undefined),
       isDiskUnverified: result !== 'stored',
       writeError: typeof result === 'object' && 'error' in result ? result.error : undefined,
-      slowWriteSeconds: typeof result === 'object' && 'slow' in result ? result.slow : undefined,
+      slowWriteSeconds,
     };
   }),
 });

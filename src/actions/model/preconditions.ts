@@ -7,7 +7,7 @@ import { findDenialReason, formatDenial } from '../../model/sample/connection-er
 import { maxCaughtUpLag } from '../../model/sample/raft-status.ts';
 import { canDisarmSeparately, formatAlarm, getDisarmCorruptArgs } from '../../model/view/alarms.ts';
 import { explainFailedSetup } from '../../model/view/failed-discovery.ts';
-import { removeIssue } from '../../model/view/members/member-state.ts';
+import { setIssue } from '../../model/view/members/member-state.ts';
 import { explainOutOfReach, listOutOfReach } from '../../model/view/members/members.ts';
 import { isVoter } from '../../model/view/quorum.ts';
 import type { Alarm, ClusterView, MemberView } from '../../model/view/view.ts';
@@ -28,7 +28,7 @@ export function omitAlarms(view: ClusterView, ...types: readonly Alarm['type'][]
   const members = view.members.map((member) => ({
     ...member,
     alarms: member.alarms.filter(staysActive),
-    state: types.includes('CORRUPT') ? removeIssue(member.state, 'corrupt') : member.state,
+    state: types.includes('CORRUPT') ? setIssue(member.state, 'corrupt', false) : member.state,
   }));
   return { ...view, members, alarms: view.alarms.filter(staysActive) };
 }
@@ -55,7 +55,7 @@ export function checkChange(view: ClusterView, except?: NamedMember): GuardResul
 
 /** A member that serves no clients still votes, so it must not keep the leadership or block its transfer to another. */
 export function checkTransfer(view: ClusterView, target?: NamedMember): GuardResult {
-  const members = view.members.map((member) => ({ ...member, state: removeIssue(member.state, 'not-serving') }));
+  const members = view.members.map((member) => ({ ...member, state: setIssue(member.state, 'not-serving', false) }));
   return checkChange({ ...view, members }, target);
 }
 

@@ -8,9 +8,8 @@ import {
   plural,
 } from '../../util/format.ts';
 import { isBreached } from '../core/severity.ts';
-import { isPresent, type Optional } from '../core/step.ts';
 import { timings } from '../core/timings.ts';
-import { findStalledScrapeUrl, lacksAddress, seesLeader } from '../sample/access.ts';
+import { lacksAddress, seesLeader } from '../sample/access.ts';
 import { servesPeersOnly } from '../sample/peer-port-sample.ts';
 import { maxCaughtUpLag } from '../sample/raft-status.ts';
 import { getCurrentState, hasIssue, type MemberIssue } from '../view/members/member-state.ts';
@@ -39,12 +38,11 @@ export function findVoterProblem(member: MemberView, acceptsLatency = false): Vo
   const isExpectedBack = ageSeconds < timings.rebootSeconds || sample.node?.cordoned === true;
   switch (state.kind) {
     case 'up':
-    case 'degraded': {
-      const issues = state.kind === 'up' ? [] : state.issues.map((issue) => issueProblems[issue](member));
-      return [...issues, ...listWeaknesses(member)]
-        .filter(isPresent)
+      return undefined;
+    case 'degraded':
+      return state.issues
+        .flatMap((issue) => issueProblems[issue](member) ?? [])
         .find(({ isLatency }) => !(isLatency && acceptsLatency));
-    }
     case 'starting':
       return {
         text: state.phase === 'waiting-for-peers' ? 'is waiting for its peers' : 'is starting',
@@ -71,21 +69,6 @@ export function findVoterProblem(member: MemberView, acceptsLatency = false): Vo
 
 /** Fits slow reads as well as reads that never complete, which look the same at first. */
 const lateReadsText = 'does not serve reads in time';
-
-/** The problems that can leave a member's state and disk latency normal. */
-function listWeaknesses(member: MemberView): readonly Optional<VoterProblem>[] {
-  const { isUnheard, packetLoss, starvation, isFlapping, reads, slowWriteSeconds, leaderLosses, sample } = member;
-  return [
-    isUnheard && { ...minor, text: 'does not reach the leader' },
-    packetLoss && { ...latency, text: `${packetLoss.isMeasured ? '' : 'possibly '}loses packets` },
-    starvation?.isHarmful && { ...latency, text: describeStarvation(starvation) },
-    isFlapping && { ...minor, text: 'keeps dropping out' },
-    reads === 'slow' && { ...minor, text: lateReadsText },
-    slowWriteSeconds !== undefined && { ...minor, text: `took ${formatSeconds(slowWriteSeconds)} for a test write` },
-    findStalledScrapeUrl(sample) !== undefined && { ...latency, text: 'does not serve its metrics in time' },
-    leaderLosses && { ...minor, text: 'keeps losing the leader' },
-  ];
-}
 
 const minor = { isTransient: true, isMinor: true };
 const latency = { ...minor, isLatency: true };
@@ -144,6 +127,20 @@ const issueProblems: Readonly<Record<MemberIssue, (member: MemberView) => VoterP
   'snapshot-transfer': () => undefined,
   // Raft does not need the client port.
   'api-unreachable': () => undefined,
+  unheard: () => ({ ...minor, text: 'does not reach the leader' }),
+  'packet-loss': ({ packetLoss }) => ({
+    ...latency,
+    text: `${packetLoss?.isMeasured ? '' : 'possibly '}loses packets`,
+  }),
+  starved: ({ starvation }) => starvation && { ...latency, text: describeStarvation(starvation) },
+  flapping: () => ({ ...minor, text: 'keeps dropping out' }),
+  'slow-reads': () => ({ ...minor, text: lateReadsText }),
+  'slow-test-write': ({ slowWriteSeconds = 0 }) => ({
+    ...minor,
+    text: `took ${formatSeconds(slowWriteSeconds)} for a test write`,
+  }),
+  'stalled-scrape': () => ({ ...latency, text: 'does not serve its metrics in time' }),
+  'leader-losses': () => ({ ...minor, text: 'keeps losing the leader' }),
 };
 
 /** Returns the reason why a member is not taking part in raft, or undefined if it is. */

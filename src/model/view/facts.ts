@@ -3,7 +3,6 @@ import { hourMs } from '../../util/time.ts';
 import type { Reading } from '../core/reading.ts';
 import { isBreached } from '../core/severity.ts';
 import { timings } from '../core/timings.ts';
-import { findEpisodeSeries } from '../history/episodes/episode-series.ts';
 import { findLastStart, getSecondsSinceRestart, listEpisodes } from '../history/episodes/episodes.ts';
 import { getLocalStartTime, getProcessAge } from '../history/episodes/process-start.ts';
 import { countActiveLinks } from '../history/link-evidence.ts';
@@ -36,9 +35,8 @@ import { deriveLeadership, isLeaderUnstable } from './leadership.ts';
 import { deriveMemberState, type StateEvidence } from './members/derive-member-state.ts';
 import { deriveHealth } from './members/health.ts';
 import { findIndirectEvidence, measureIndirectUptime } from './members/indirect.ts';
-import { addLeaderLosses, isHeardByPeers, isUnheardByLeader } from './members/leader-contact.ts';
+import { addLeaderLosses, isHeardByPeers } from './members/leader-contact.ts';
 import { deriveReadState, hadLateRead } from './members/member-reads.ts';
-import type { MemberState } from './members/member-state.ts';
 import { sortMembers } from './members/members.ts';
 import { findPacketLoss, hasUnconfirmedLoss } from './members/packet-loss.ts';
 import { canHaveSlowNetwork, findSlowness } from './members/slowness.ts';
@@ -88,7 +86,7 @@ export function deriveFacts(moment: Moment, windowSeconds: number, options: Read
         reads: indirect?.isInRaft ? 'heard' : deriveReadState(moment, own.member),
         slowness: findSlowness(own, otherVoters, options),
       };
-      return deriveMemberView(evidence, deriveMemberState(evidence, { moment, leader }), leader);
+      return deriveMemberView(evidence, leader);
     }),
   );
   const members = addLeaderLosses(moment, sorted);
@@ -171,7 +169,7 @@ type MemberEvidence = StateEvidence &
   MemberReadings &
   Pick<MemberView, 'latency'> & { readonly context: MetricContext };
 
-function deriveMemberView(evidence: MemberEvidence, state: MemberState, leader: Facts['leader']): MemberView {
+function deriveMemberView(evidence: MemberEvidence, leader: Facts['leader']): MemberView {
   const { context, alarms, read, reads, links, indirect } = evidence;
   const { member, moment } = context;
   const readings = dropStaleDiskLatency(evidence.readings);
@@ -182,6 +180,9 @@ function deriveMemberView(evidence: MemberEvidence, state: MemberState, leader: 
   };
   const label = getUniqueLabel(moment.sample.members, member);
   const symptoms = { read, links, windowSeconds: context.windowSeconds ?? timings.gateWindowSeconds, isExpected };
+  const starvation = assessStarvation(moment, { id: member.id, label, sample: member, readings }, symptoms);
+  const packetLoss = hasResponded(member) ? findPacketLoss(moment, member.id) : undefined;
+  const state = deriveMemberState({ ...evidence, starvation, packetLoss }, { moment, leader });
   const health = deriveHealth({
     member,
     readings,
@@ -215,15 +216,13 @@ function deriveMemberView(evidence: MemberEvidence, state: MemberState, leader: 
     isDiskUnverified: !(indirect?.hasStoredEntry || hasStoredEntry(moment, member.id)),
     indirect,
     slowness: evidence.slowness,
-    starvation: assessStarvation(moment, { id: member.id, label, sample: member, readings }, symptoms),
+    starvation,
     reads,
     hadLateRead: hadLateRead(moment, member.id),
     lostPeers: listLostPeers(moment, member),
-    isUnheard: isUnheardByLeader(moment, member, leader),
     isHeardByPeers: isHeardByPeers(moment, member),
-    packetLoss: hasResponded(member) ? findPacketLoss(moment, member.id) : undefined,
+    packetLoss,
     hasUnconfirmedTrend: hasUnconfirmedLoss(moment, member.id) || hasUnconfirmedRise(moment, member.id, readings),
-    isFlapping: findEpisodeSeries(moment, member.id).length > 0,
     mayHaveSlowNetwork: canHaveSlowNetwork(evidence),
     latency: evidence.latency,
     relayAgeSeconds: measureRelayAge(context),

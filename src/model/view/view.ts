@@ -245,33 +245,27 @@ export type MemberView = {
   readonly isDiskUnverified?: boolean | undefined;
   /** What is usual for the member, and whether it is slow now. */
   readonly latency?: MemberLatency | undefined;
-  /** The measurement behind the issue `slow`. */
+  /** The next five are the measurements behind issues. Whether the member has an issue is decided in `state`. */
   readonly slowness?: Slowness | undefined;
   readonly starvation?: Starvation | undefined;
+  readonly packetLoss?: PacketLoss | undefined;
+  readonly leaderLosses?: LeaderLosses | undefined;
+  readonly slowWriteSeconds?: number | undefined;
   readonly reads: ReadState;
   /** Set while the member runs, but etcdoc cannot use its API. */
   readonly indirect?: IndirectEvidence | undefined;
   /** One of the two reads before the last was late. */
   readonly hadLateRead?: boolean | undefined;
-  /** It has dropped out repeatedly, and is expected to again. */
-  readonly isFlapping?: boolean | undefined;
   /** The ids of the peers to which its page shows no connection, if there are any. */
   readonly lostPeers?: readonly string[] | undefined;
-  /** The member runs and follows the leader, but the leader receives nothing from it. */
-  readonly isUnheard?: boolean | undefined;
   /** The member does not respond to etcdoc, but its peers still receive its messages. */
   readonly isHeardByPeers?: boolean | undefined;
-  readonly packetLoss?: PacketLoss | undefined;
-  /** Set if the member keeps losing a leader that the others keep. */
-  readonly leaderLosses?: LeaderLosses | undefined;
   /** A longer history could show that the member has a slow network. */
   readonly mayHaveSlowNetwork?: boolean | undefined;
   /** A few more samples could confirm that its link loses packets, or that its database is about to be full. */
   readonly hasUnconfirmedTrend?: boolean | undefined;
   /** Why a write test through this member failed. */
   readonly writeError?: string | undefined;
-  /** How long each write of that test took, if that is too long. */
-  readonly slowWriteSeconds?: number | undefined;
   /** One sample showed a revision that contradicts the other members. The next samples confirm or refute that. */
   readonly mayHaveDiverged?: boolean | undefined;
   /** The age of metrics that a peer daemon relayed. Undefined if they were scraped directly. */

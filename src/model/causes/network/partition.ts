@@ -121,7 +121,7 @@ function explainIsolatedMember(context: CauseContext, member: MemberView): Possi
 function explainUnheardMember(context: CauseContext, member: MemberView): PossibleCause | undefined {
   const leader = findLeader(context.view.members);
   const support = getFindings(context, ['peer-disconnected'], member.id);
-  if (!member.isUnheard || leader === undefined || support.length === 0) return undefined;
+  if (!hasIssue(member, 'unheard') || leader === undefined || support.length === 0) return undefined;
   return {
     about: member,
     confidence: 'high',

@@ -14,7 +14,7 @@ import { listSeries } from '../../sample/metric-set.ts';
 import type { MemberSample } from '../../sample/sample.ts';
 import { sumSeries } from '../../sample/series-index.ts';
 import type { Facts } from '../../view/facts.ts';
-import { getCurrentState } from '../../view/members/member-state.ts';
+import { getCurrentState, hasIssue } from '../../view/members/member-state.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type Check, type CheckContext, type CheckFinding, lacksMetrics, listMissingMetrics } from '../check.ts';
 
@@ -78,8 +78,8 @@ function checkConnections(moment: Moment, member: MemberView, { members }: Facts
   };
 }
 
-function checkLeaderContact({ isUnheard }: MemberView, { leader }: Facts): CheckFinding | undefined {
-  if (!isUnheard) return undefined;
+function checkLeaderContact(member: MemberView, { leader }: Facts): CheckFinding | undefined {
+  if (!hasIssue(member, 'unheard')) return undefined;
   return {
     severity: 'warning',
     text: `its messages do not reach the leader ${leader.name}`,

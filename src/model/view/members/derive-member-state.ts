@@ -1,12 +1,14 @@
 import type { Reading } from '../../core/reading.ts';
 import { isBreached } from '../../core/severity.ts';
 import { timings } from '../../core/timings.ts';
+import { findEpisodeSeries } from '../../history/episodes/episode-series.ts';
 import { findRecentExits } from '../../history/episodes/member-exits.ts';
 import { isJoining, measureLeaderless } from '../../history/member-history.ts';
 import type { Moment } from '../../history/moment.ts';
 import type { MetricId } from '../../metrics/registry.ts';
 import { isMisconfigured } from '../../sample/absence.ts';
 import {
+  findStalledScrapeUrl,
   hasLocalError,
   hasOnlyTunnel,
   hasPrivatePort,
@@ -27,8 +29,9 @@ import { findLeaderSample } from '../../sample/raft-status.ts';
 import type { MemberSample } from '../../sample/sample.ts';
 import { sumSeries } from '../../sample/series-index.ts';
 import { isAlarmActive } from '../alarms.ts';
-import type { Alarm, ClusterView } from '../view.ts';
+import type { Alarm, ClusterView, MemberView } from '../view.ts';
 import type { IndirectEvidence } from './indirect.ts';
+import { isUnheardByLeader } from './leader-contact.ts';
 import type { ReadState } from './member-reads.ts';
 import {
   type CurrentMemberState,
@@ -36,6 +39,7 @@ import {
   type MemberState,
   memberIssues,
   type StartPhase,
+  toRunningState,
 } from './member-state.ts';
 import type { Slowness } from './slowness.ts';
 import { isNewProcess, isPeerPortWaiting, isWaitingForPeers } from './starting.ts';
@@ -52,7 +56,9 @@ export type StateEvidence = {
 
 export type StateContext = Pick<ClusterView, 'leader'> & { readonly moment: Moment };
 
-export function deriveMemberState(evidence: StateEvidence, context: StateContext): MemberState {
+type IssueEvidence = StateEvidence & Pick<MemberView, 'packetLoss' | 'starvation'>;
+
+export function deriveMemberState(evidence: IssueEvidence, context: StateContext): MemberState {
   const { member } = evidence;
   const current = deriveCurrentState(evidence, context);
   // A bad certificate or another cluster at its address explains the failures better than restarts do.
@@ -61,7 +67,7 @@ export function deriveMemberState(evidence: StateEvidence, context: StateContext
   return isLoop && isOngoing ? { kind: 'crash-looping', current } : current;
 }
 
-function deriveCurrentState(evidence: StateEvidence, context: StateContext): CurrentMemberState {
+function deriveCurrentState(evidence: IssueEvidence, context: StateContext): CurrentMemberState {
   const { member } = evidence;
   // A member that is being defragmented may not respond to Status.
   const isDefragmenting = issueRules.defragmenting(evidence, context);
@@ -69,11 +75,8 @@ function deriveCurrentState(evidence: StateEvidence, context: StateContext): Cur
   const isSeen = member.status ?? (isWitnessed(member) && (member.metrics ?? findLeaderSample(context.moment.sample)));
   const unavailable = isSeen || isDefragmenting ? undefined : deriveUnavailableState(member, context.moment);
   if (unavailable !== undefined) return unavailable;
-  const issues = memberIssues.filter((issue) => issueRules[issue](evidence, context));
-  return issues.length === 0 ? up : { kind: 'degraded', issues };
+  return toRunningState(memberIssues.filter((issue) => issueRules[issue](evidence, context)));
 }
-
-const up: CurrentMemberState = { kind: 'up' };
 
 /** The state of a member that returned no Status. Undefined if its metrics show that it runs normally. */
 function deriveUnavailableState(member: MemberSample, moment: Moment): CurrentMemberState | undefined {
@@ -127,7 +130,7 @@ const isAlive = (moment: Moment, id: string): boolean =>
 const isDeposed = ({ id, status }: MemberSample, { moment, leader }: StateContext): boolean =>
   status?.leaderId === id && leader.id !== id && status.raftIndex === moment.previous?.member(id)?.status?.raftIndex;
 
-const issueRules: Readonly<Record<MemberIssue, (evidence: StateEvidence, context: StateContext) => boolean>> = {
+const issueRules: Readonly<Record<MemberIssue, (evidence: IssueEvidence, context: StateContext) => boolean>> = {
   defragmenting: ({ read }) => (read('defragInFlight').value ?? 0) > 0,
   corrupt: (evidence) => isAlarmActive(evidence, 'CORRUPT'),
   diverged: ({ member }, { moment }) => moment.memberChanges(member.id, 'divergence').at(-1)?.value === 'confirmed',
@@ -147,6 +150,16 @@ const issueRules: Readonly<Record<MemberIssue, (evidence: StateEvidence, context
     (read('snapshotsInFlight').value ?? 0) > 0 || findSnapshotPhase(member) !== undefined,
   'api-unreachable': ({ member }) =>
     member.statusError !== undefined && member.statusError.kind !== 'address' && !isRefusal(member.statusError),
+  unheard: ({ member }, { moment, leader }) => isUnheardByLeader(moment, member, leader),
+  'packet-loss': ({ packetLoss }) => packetLoss !== undefined,
+  starved: ({ starvation }) => starvation?.isHarmful === true,
+  flapping: ({ member }, { moment }) => findEpisodeSeries(moment, member.id).length > 0,
+  'slow-reads': ({ reads }) => reads === 'slow',
+  // Only an action sends test writes. `applyProbe` sets this.
+  'slow-test-write': () => false,
+  'stalled-scrape': ({ member }) => findStalledScrapeUrl(member) !== undefined,
+  // This depends on the state of the leader. `addLeaderLosses` sets it.
+  'leader-losses': () => false,
 };
 
 export function findSnapshotPhase({ metrics }: MemberSample): 'receiving' | 'installing' | undefined {

@@ -162,7 +162,7 @@ function describeStart(member: MemberSample, phase: StartPhase): string {
 
 /** A slow link is a warning at both ends, but only `slowness` says which member it is due to. */
 function isSlow(facts: HealthFacts): boolean {
-  if (facts.reads === 'slow') return true;
+  if (hasIssue(facts, 'slow-reads')) return true;
   return isAnyBreached('walFsyncP99', 'backendCommitP99', ...(facts.slowness ? [facts.slowness.metric] : []))(facts);
 }
 

@@ -13,7 +13,7 @@ import { findOlderPage, getPageSpan, getPageSpanBetween, rankIncreases, sumIncre
 import { hasResponded } from '../../sample/access.ts';
 import type { MemberSample } from '../../sample/sample.ts';
 import type { ClusterView, MemberView } from '../view.ts';
-import { isUnavailable } from './member-state.ts';
+import { isUnavailable, setIssue } from './member-state.ts';
 import { findLeader } from './members.ts';
 import { findLastPacketLoss } from './packet-loss.ts';
 
@@ -64,7 +64,8 @@ export function addLeaderLosses(moment: Moment, members: readonly MemberView[]):
   if (leader === undefined || isUnavailable(leader)) return members;
   return members.map((member) => {
     const leaderLosses = member.role === 'follower' ? findFrequentLosses(moment, member, leader) : undefined;
-    return leaderLosses === undefined || hasOtherReason(moment, member, leader) ? member : { ...member, leaderLosses };
+    if (leaderLosses === undefined || hasOtherReason(moment, member, leader)) return member;
+    return { ...member, leaderLosses, state: setIssue(member.state, 'leader-losses', true) };
   });
 }
 

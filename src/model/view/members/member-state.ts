@@ -21,7 +21,7 @@ export type CurrentMemberState =
  */
 export type StartPhase = 'joining' | 'waiting-for-peers' | 'loading' | 'catching-up';
 
-/** The ways in which a running member can be degraded, worst first. */
+/** Everything that can be wrong with a running member, worst first. The gate has a row for each. */
 export const memberIssues = [
   'defragmenting',
   'corrupt',
@@ -36,6 +36,16 @@ export const memberIssues = [
   'lagging',
   'snapshot-transfer',
   'api-unreachable',
+  // It follows the leader, but the leader receives nothing from it.
+  'unheard',
+  'packet-loss',
+  'starved',
+  // It has dropped out repeatedly, and is expected to again.
+  'flapping',
+  'slow-reads',
+  'slow-test-write',
+  'stalled-scrape',
+  'leader-losses',
 ] as const;
 
 export type MemberIssue = (typeof memberIssues)[number];
@@ -65,8 +75,11 @@ export function isUnavailable(member: WithState): boolean {
 /** Whether the next samples can show the state of a member that is seen only through its peers. */
 export const awaitsWitness = ({ state }: WithState): boolean => state.kind === 'unknown' && state.reason === 'indirect';
 
-export function removeIssue(state: MemberState, issue: MemberIssue): MemberState {
-  if (state.kind !== 'degraded') return state;
-  const issues = state.issues.filter((other) => other !== issue);
-  return issues.length === 0 ? { kind: 'up' } : { kind: 'degraded', issues };
+export const toRunningState = (issues: readonly MemberIssue[]): CurrentMemberState =>
+  issues.length === 0 ? { kind: 'up' } : { kind: 'degraded', issues };
+
+/** Adds or removes an issue of a member that runs. Any other state is worse than an issue, and stays. */
+export function setIssue(state: MemberState, issue: MemberIssue, isPresent: boolean): MemberState {
+  if (state.kind !== 'up' && state.kind !== 'degraded') return state;
+  return toRunningState(memberIssues.filter((one) => (one === issue ? isPresent : hasIssue({ state }, one))));
 }
