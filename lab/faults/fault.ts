@@ -55,7 +55,7 @@ export type Injection = {
 export type Expectation = {
   /** The cause that etcdoc must report first. If omitted, it must report nothing above info. */
   readonly cause?: CauseId;
-  /** Causes that are correct while the injection is still running. */
+  /** Causes that are correct until the evidence for that one is complete. */
   readonly precededBy?: readonly CauseId[];
   /** The cause counts even at severity info. */
   readonly allowsInfo?: true;

@@ -24,7 +24,7 @@ export const hostFaults = {
     load: { putsPerSecond: 2, valueBytes: 4096 },
     inject: delayFsync(600_000),
     headline: matchAtRisk,
-    expected: { cause: 'entries-not-stored' },
+    expected: { cause: 'entries-not-stored', precededBy: ['not-serving'] },
   },
   'cpu-limit': {
     description: 'all members share a CPU limit of 3% of one core',

@@ -69,7 +69,7 @@ export const networkFaults = {
     load: largeWrites,
     ...breakLinks((links, member) => links.dropLargePackets([member])),
     headline: ({ name }) => new RegExp(`^AT RISK ${name} has stored no new entry.*MTU`),
-    expected: { cause: 'entries-not-stored' },
+    expected: { cause: 'entries-not-stored', precededBy: ['not-serving'] },
     timing: { watchSeconds: 30 },
   },
   'nothing-committed': {

@@ -38,7 +38,8 @@ export function startRecording(cluster: LabCluster, options: RecordingOptions) {
       return polling;
     },
     save: (target: string) => {
-      const text = readFileSync(file, 'utf8');
+      // Samples name the cluster's TLS files.
+      const text = readFileSync(file, 'utf8').replaceAll(cluster.directory, '/etc/etcd');
       const leaked = listPrivateStrings([cluster.directory]).filter((word) => text.includes(word));
       if (leaked.length > 0) throw new Error(`the recording contains ${leaked.join(', ')}`);
       mkdirSync(dirname(target), { recursive: true });

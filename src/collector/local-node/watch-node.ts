@@ -59,7 +59,7 @@ export function watchLocalNode(connection: LocalConnection, signal: AbortSignal)
     const ownClient = findOwnTlsError(sample, connection);
     if (!hasFiles && ownClient === undefined) return sample;
     const { inspection, ...node } = hasFiles ? describeNode({ sample, member, pid, dataDir: ownDataDir }) : {};
-    const localNode = { ...node, memberId, ownClient };
+    const localNode = { ...node, ownClient };
     if (member?.host === undefined || !(node.isPending || node.faults?.length || inspection))
       return { ...sample, localNode };
     // A daemon relays the host of its member, so the gate on other hosts knows the faults too.

@@ -5,11 +5,13 @@ import { hostCounters, hostGauges } from '../../model/sample/host-sample.ts';
 import type { MetricSet, PageShape } from '../../model/sample/metric-set.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
 import { redactUrls } from '../../text/clean.ts';
+import { isRecord } from '../../util/json.ts';
 import { internPageShape } from '../metrics/parse-metrics.ts';
 import { fromRecordedSample, sampleSchema, seriesKeySchema, toRecordedSample } from '../recording/recording-format.ts';
+import { createV1Migration } from '../recording/v1/migrate-sample.ts';
 import { EtcdError } from '../transport/etcd-error.ts';
 
-const format = 'etcdoc/member/v1';
+const format = 'etcdoc/member/v2';
 
 /**
  * The page on which a daemon serves its local member's latest raw samples, for etcdoc on hosts that cannot read that
@@ -147,7 +149,7 @@ function dropHostClaims(member: MemberSample): MemberSample {
 function parsePage(text: string, host: string): z.infer<typeof schema> {
   let value: unknown;
   try {
-    value = JSON.parse(text);
+    value = migratePage(JSON.parse(text));
   } catch (error) {
     throw createPageError(host, undefined, error);
   }
@@ -158,6 +160,14 @@ function parsePage(text: string, host: string): z.infer<typeof schema> {
   if (path[0] !== 'etcdoc') throw createPageError(host, `${path.join('.')}: ${message}`);
   if (typeof version !== 'string' || !version.startsWith('etcdoc/')) throw createPageError(host);
   throw new EtcdError('parse', `the etcdoc daemon at ${host} runs an incompatible release (${version.slice(0, 40)})`);
+}
+
+function migratePage(page: unknown): unknown {
+  if (!isRecord(page) || page.etcdoc !== 'etcdoc/member/v1') return page;
+  // A page has one member, and only the steps that compare members need its series.
+  const migrate = createV1Migration(() => undefined);
+  for (const sample of [page.samples].flat()) migrate(sample);
+  return { ...page, etcdoc: format };
 }
 
 const createPageError = (host: string, detail?: string, cause?: unknown) =>

@@ -5,7 +5,6 @@ import {
   historyConflicts,
   type KeyspaceSample,
   type LocalProcess,
-  type LoggedStall,
   type OtherHistory,
 } from '../../model/sample/auto-diagnostics.ts';
 import type {
@@ -37,12 +36,9 @@ import {
   walEventKinds,
 } from '../../model/sample/past-sample.ts';
 import { type FieldSchemas, zNumber, zSeconds, zText, zTime, zUnsigned } from './field-schemas.ts';
-import { toLegacyBrief } from './legacy-wording.ts';
 import { unusualStartSchema, writesSchema } from './section-schemas.ts';
 
 // Schemas for the results of the automatic diagnostics.
-
-const stall = z.object({ memberId: zText, at: zTime, seconds: zSeconds } satisfies FieldSchemas<LoggedStall>);
 
 const run = z.object({
   endedAt: zTime,
@@ -175,16 +171,14 @@ const otherHistory = z.object({
   conflict: z.enum(historyConflicts),
 } satisfies FieldSchemas<OtherHistory>);
 
-const complaint = z
-  .object({
-    text: zText,
-    brief: zText.optional(),
-    adviceId: zText.optional(),
-    advice: zText.optional(),
-    lastAt: zTime,
-    isOwnError: z.boolean(),
-  })
-  .transform(({ brief, ...rest }): ClientComplaint => ({ ...rest, brief: brief ?? toLegacyBrief(rest.text) }));
+const complaint = z.object({
+  text: zText,
+  brief: zText,
+  adviceId: zText.optional(),
+  advice: zText.optional(),
+  lastAt: zTime,
+  isOwnError: z.boolean(),
+} satisfies FieldSchemas<ClientComplaint>);
 
 const emptyStart = z.object({ at: zTime, dataDir: zText } satisfies FieldSchemas<EmptyStart>);
 
@@ -224,7 +218,6 @@ const past = z.object({
 
 export const autoDiagnosticsSchema = z.object({
   past: past.optional(),
-  diskStalls: z.array(stall).optional(),
   exits: z.array(exit).optional(),
   warnings: z.array(warning).optional(),
   logError: zText.optional(),

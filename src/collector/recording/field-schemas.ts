@@ -3,7 +3,6 @@ import { maxMetricValue } from '../../model/sample/metric-set.ts';
 import { errorCodes, errorKinds, type SampleError } from '../../model/sample/sample.ts';
 import { shorten, shortenAll } from '../../text/shorten.ts';
 import { maxDateMs } from '../../util/time.ts';
-import { inferLegacyCode } from './legacy-wording.ts';
 
 // zod generates its parsers at run time by default. The executable has no JIT, and would interpret them.
 z.config({ jitless: true });
@@ -51,15 +50,10 @@ const zAttempts = z
   .max(1000)
   .readonly();
 
-export const recordedError = z
-  .object({
-    kind: z.enum(errorKinds),
-    code: zErrorCode,
-    text: zText,
-    problem: z.object({ text: zText, brief: zText }).optional(),
-    attempts: zAttempts.optional(),
-  } satisfies FieldSchemas<SampleError>)
-  .overwrite((error) => {
-    const legacy = error.code === undefined ? inferLegacyCode(error) : undefined;
-    return legacy === undefined ? error : { ...error, code: legacy };
-  });
+export const recordedError = z.object({
+  kind: z.enum(errorKinds),
+  code: zErrorCode,
+  text: zText,
+  problem: z.object({ text: zText, brief: zText }).optional(),
+  attempts: zAttempts.optional(),
+} satisfies FieldSchemas<SampleError>);

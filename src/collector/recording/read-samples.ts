@@ -1,7 +1,5 @@
-import { createWitnessTracker } from '../../model/history/witness-tracker.ts';
-import { advertisesLoopback, areAllOnLoopback, isLoopbackUrl } from '../../model/sample/client-urls.ts';
 import type { MetricSet, PageShape } from '../../model/sample/metric-set.ts';
-import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
+import type { ClusterSample } from '../../model/sample/sample.ts';
 import type { InputFile } from '../../system/input/input-files.ts';
 import { plural } from '../../util/format.ts';
 import { tryParseJson } from '../../util/json.ts';
@@ -21,8 +19,10 @@ import {
   fromRecordedSample,
   headerLineSchema,
   type RecordingHeader,
+  readableFormats,
   recordingFormat,
 } from './recording-format.ts';
+import { createV1Migration } from './v1/migrate-sample.ts';
 
 /** Yields the samples of all files of a recording. Every sample after a missing file carries a notice. */
 export async function* readSamples(
@@ -117,7 +117,7 @@ function parseHeader(name: string, { number, value }: RecordedLine): RecordingHe
   if (data !== undefined) return data;
   const location = `${name} line ${number}`;
   const { etcdoc: format, sample, shape } = Object(value) as Readonly<Record<string, unknown>>;
-  if (format === recordingFormat)
+  if (readableFormats.some((readable) => readable === format))
     throw new Error(`${location}: ${formatSchemaError(error)}: use the unmodified recording`);
   if (String(format).startsWith('etcdoc/recording/'))
     throw new Error(`${location}: it was recorded by a newer etcdoc: upgrade etcdoc to read it`);
@@ -132,7 +132,7 @@ function parseHeader(name: string, { number, value }: RecordedLine): RecordingHe
 function createLineParser(name: string, first: RecordingHeader): (line: RecordedLine) => ClusterSample | undefined {
   let header = first;
   const shapes = new Map<number, PageShape>();
-  const addWitnesses = createLegacyWitnesses();
+  const migrate = createV1Migration((id) => shapes.get(Number(id)));
   const toMetricSet = (id: number, values: Float64Array): MetricSet => {
     const shape = shapes.get(id);
     if (shape === undefined) throw new Error(`refers to shape ${id}, which is not defined earlier`);
@@ -149,6 +149,7 @@ function createLineParser(name: string, first: RecordingHeader): (line: Recorded
       shapes.clear();
       return undefined;
     }
+    if (header.etcdoc !== recordingFormat) migrate(Object(value).sample);
     const { data: body, error } = bodyLineSchema.safeParse(value);
     if (body === undefined) throw new Error(`${formatSchemaError(error)}: ${damagedLineAdvice}`);
     if ('keys' in body) {
@@ -157,7 +158,7 @@ function createLineParser(name: string, first: RecordingHeader): (line: Recorded
     }
     if (isInSeconds(body.sample.at, header))
       throw new Error('sample.at is in seconds, not milliseconds: use the unmodified recording');
-    return addWitnesses(fromRecordedSample(body.sample, toMetricSet));
+    return fromRecordedSample(body.sample, toMetricSet);
   };
   return ({ number, value }) => {
     try {
@@ -165,23 +166,6 @@ function createLineParser(name: string, first: RecordingHeader): (line: Recorded
     } catch (error) {
       throw new Error(`${name} line ${number}: ${(error as Error).message}`);
     }
-  };
-}
-
-/** Recordings up to 0.18 have no `ownReads`, and no verdict on the members that serve clients only on their host. */
-function createLegacyWitnesses(): (sample: ClusterSample) => ClusterSample {
-  const { listen, judge } = createWitnessTracker();
-  let isPrivateLayout = true;
-  return (sample) => {
-    const { members } = sample;
-    if (!isPrivateLayout || members.length < 2) return sample;
-    isPrivateLayout =
-      areAllOnLoopback(members) &&
-      members.every(
-        ({ ownReads, witness, status, endpoint }) => !ownReads && !witness && (!status || isLoopbackUrl(endpoint)),
-      );
-    const isPrivate = (member: MemberSample) => advertisesLoopback(member) && !isLoopbackUrl(member.endpoint);
-    return isPrivateLayout ? judge({ ...sample, members: listen(members, isPrivate) }) : sample;
   };
 }
 

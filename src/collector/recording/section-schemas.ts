@@ -1,5 +1,4 @@
 import * as z from 'zod';
-import { describeFault } from '../../model/commands/fault-advice.ts';
 import { type FaultFact, faultFields } from '../../model/sample/fault-facts.ts';
 import {
   type CaFile,
@@ -58,7 +57,7 @@ import {
   type StartFlags,
 } from '../../model/sample/sample.ts';
 import * as writes from '../../model/sample/writes-sample.ts';
-import { getOwn } from '../../util/json.ts';
+import { getOwn, isRecord } from '../../util/json.ts';
 import {
   type FieldSchemas,
   recordedError,
@@ -69,7 +68,6 @@ import {
   zTime,
   zUnsigned,
 } from './field-schemas.ts';
-import { omitLegacyDirectories, toLegacyProblem } from './legacy-wording.ts';
 
 // Schemas for the optional sections of a sample: nodes, hosts, peer ports and WAL writes.
 
@@ -131,15 +129,11 @@ const closedData = z.object({
   dataDir: zText,
   needsAcl: z.boolean().optional(),
 } satisfies FieldSchemas<ClosedData>);
-const startFileFields = {
+const startFiles = z.object({
   closedData: closedData.optional(),
   volatileFiles: z.array(volatileData).max(volatileStorages.length).readonly().optional(),
   caFiles: z.array(caFile).max(caFlags.length).readonly().optional(),
-} satisfies FieldSchemas<StartFiles>;
-/** Recordings up to 0.19 have a single `volatileData`. */
-const startFiles = z
-  .object({ ...startFileFields, volatileData: volatileData.optional() })
-  .transform(({ volatileData: only, ...files }): StartFiles => (only ? { ...files, volatileFiles: [only] } : files));
+} satisfies FieldSchemas<StartFiles>);
 
 const forcedStart = z
   .object({
@@ -174,35 +168,18 @@ const nextStart = z.object({
   unusual: unusualStartSchema.optional(),
 } satisfies FieldSchemas<NextStartSample>);
 
-/** Format 1 stores the answer of a fault as `doubt`, which a certain one lacks. */
-const storedDoubts = { no: undefined, unknown: 'possible', note: 'caveat' } as const;
-const storedAnswers = { certain: 'no', possible: 'unknown', caveat: 'note' } as const;
+const startFault = z.object({
+  effect: z.enum(faultEffects),
+  answer: z.enum(['no', 'unknown', 'note']),
+  isSilent: z.boolean().optional(),
+  fact: z.record(z.string().max(40), zText).pipe(z.custom<FaultFact>(isKnownFact, 'unknown fault')),
+  pending: z.object({ files: zTexts, keys: zTexts }).optional(),
+} satisfies FieldSchemas<StartFault>);
 
-/** The wording is stored beside the facts for releases up to 0.18, which require it, and for unknown kinds. */
-export const toRecordedFaults = (faults: readonly StartFault[] | undefined) =>
-  faults?.map((fault) => {
-    const { answer, fact, brief, ...stored } = describeFault(fault);
-    return { ...stored, doubt: storedDoubts[answer], fact: fact.kind === 'recorded' ? undefined : fact };
-  });
-
-const startFault = z
-  .object({
-    effect: z.enum(faultEffects),
-    doubt: z.enum(['possible', 'caveat']).optional(),
-    isSilent: z.boolean().optional(),
-    fact: z.record(z.string().max(40), zText).optional(),
-    pending: z.object({ files: zTexts, keys: zTexts }).optional(),
-    text: zText,
-    remedy: zText,
-  })
-  .transform(({ doubt, fact, text, remedy, ...fault }): StartFault => {
-    const wording: FaultFact = { kind: 'recorded', text, brief: omitLegacyDirectories(text), remedy };
-    return { ...fault, answer: storedAnswers[doubt ?? 'certain'], fact: isKnownFact(fact) ? fact : wording };
-  });
-
-function isKnownFact(fact: Readonly<Record<string, string>> | undefined): fact is FaultFact {
-  const fields: readonly string[] | undefined = getOwn(faultFields, fact?.kind ?? '');
-  return fields?.every((name) => fact?.[name] !== undefined) === true;
+export function isKnownFact(fact: unknown): boolean {
+  if (!isRecord(fact)) return false;
+  const fields: readonly string[] | undefined = getOwn(faultFields, String(fact.kind));
+  return fields?.every((name) => fact[name] !== undefined) === true;
 }
 
 const inspection = z.object({
@@ -223,12 +200,7 @@ const supervisor = z.object({
   lastError: zText.optional(),
 } satisfies FieldSchemas<SupervisorSample>);
 
-const clientError = recordedError.overwrite((error) => {
-  const problem = error.problem ?? toLegacyProblem(error);
-  return problem === undefined ? error : { ...error, problem };
-});
-
-const clientProbe = z.object({ endpoint: zText, error: clientError.optional() } satisfies FieldSchemas<ClientProbe>);
+const clientProbe = z.object({ endpoint: zText, error: recordedError.optional() } satisfies FieldSchemas<ClientProbe>);
 
 export const localEtcdSchema = z.object({
   memberId: zText.optional(),
@@ -237,7 +209,6 @@ export const localEtcdSchema = z.object({
 } satisfies FieldSchemas<LocalEtcd>);
 
 export const localNodeSchema = z.object({
-  memberId: zText.optional(),
   isPending: z.boolean().optional(),
   faults: startFaults,
   supervisor: supervisor.optional(),
@@ -364,6 +335,5 @@ export const writesSchema = z.object({
   others: z.object(writeCount),
   nodes: z.array(node).max(1000).readonly().optional(),
   isEstimate: z.boolean().optional(),
-  unread: z.object({ entries: zUnsigned, bytes: zUnsigned }).optional(),
   problem: zText.optional(),
 } satisfies FieldSchemas<writes.WritesSample>);

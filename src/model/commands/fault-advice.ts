@@ -12,7 +12,7 @@ type Wording = { readonly text: string; readonly remedy: string };
 
 export function describeFault(fault: StartFault): DescribedFault {
   const { fact, effect, pending } = fault;
-  if (fact.kind === 'recorded') return { ...fault, text: fact.text, brief: fact.brief, remedy: fact.remedy };
+  if (fact.kind === 'worded') return { ...fault, text: fact.text, brief: fact.brief, remedy: fact.remedy };
   const { text, remedy } = applyWording(fact, effect);
   const brief = applyWording(mapValues<string, string, string>(fact, omitDirectory) as FaultFact, effect).text;
   if (pending === undefined) return { ...fault, text, brief, remedy };
@@ -220,5 +220,5 @@ const wordings: Wordings = {
   }),
   'unit-masked': describeBoot('unmask'),
   'unit-not-enabled': describeBoot('enable'),
-  recorded: ({ text, remedy }) => ({ text, remedy }),
+  worded: ({ text, remedy }) => ({ text, remedy }),
 };

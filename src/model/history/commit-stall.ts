@@ -86,8 +86,8 @@ function countUnappliedEntries(metrics: MetricsSample): number {
  * A proposal that was sent to a failed leader stays pending until it times out. That election can precede the first
  * sample, but it would not explain reads that wait too.
  */
-function canHaveLostProposals(tenure: Tenure, leader: MemberSample, { mono }: ClusterSample): boolean {
-  const { ownReads, linearizable, isReadOverdue } = leader;
-  const servesReads = ownReads !== undefined && linearizable?.seconds !== undefined && !isReadOverdue;
+function canHaveLostProposals(tenure: Tenure, leader: MemberSample, { at, mono }: ClusterSample): boolean {
+  const { linearizable: read, isReadOverdue } = leader;
+  const servesReads = read?.seconds !== undefined && !isReadOverdue && at - read.at < timings.failoverSeconds * 1000;
   return (tenure.followsElection || servesReads) && mono - tenure.fromMono < timings.failoverSeconds * 1000;
 }

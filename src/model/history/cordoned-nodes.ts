@@ -29,7 +29,7 @@ export function createCordonTracker(): (sample: ClusterSample) => readonly Cordo
 
 const byName = (a: CordonedNode, b: CordonedNode) => a.name.localeCompare(b.name);
 
-/** Falls back to the cordons seen in the WAL, because older recordings have no `member.node`. */
+/** Falls back to the cordons seen in the WAL, because etcdoc can lack the access to read the node. */
 export function findMemberNode(member: MemberSample, cordoned: readonly CordonedNode[]): MemberNode | undefined {
   if (member.node !== undefined || cordoned.length === 0) return member.node;
   const [found] = guessNodeNames(member.name).flatMap((name) => cordoned.filter((node) => node.name === name));

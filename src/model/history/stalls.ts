@@ -1,5 +1,4 @@
 import { hasSlowScrape } from '../sample/access.ts';
-import type { LoggedStall } from '../sample/auto-diagnostics.ts';
 import { lookBackSeconds } from '../sample/past-sample.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import { getHistogramIndex } from '../sample/series-index.ts';
@@ -32,6 +31,9 @@ export function countStalls(
   return { count, seconds: index.bounds.findLast((_, bucket) => countUpTo(bucket) < countUpTo(-1)) ?? minSeconds };
 }
 
+/** `at` is the end of the stall, in wall ms. */
+type LoggedStall = { readonly memberId: string; readonly at: number; readonly seconds: number };
+
 /** `at` is undefined if neither the samples nor the log have the stall. */
 type LastStall = {
   readonly at: number | undefined;
@@ -54,10 +56,9 @@ export function dateLastStall(moment: Moment, id: string, startedAt = 0): LastSt
 
 function listLoggedStalls(moment: Moment): readonly LoggedStall[] {
   const { memberId = '', log } = getPast(moment)?.facts ?? {};
-  const stalls = log?.events.flatMap(({ kind, at, seconds = 0 }) =>
+  return (log?.events ?? []).flatMap(({ kind, at, seconds = 0 }) =>
     kind === 'slow-fsync' ? { memberId, at, seconds } : [],
   );
-  return stalls ?? moment.sample.diagnostics?.diskStalls ?? [];
 }
 
 /** The last sample before the count reached its current value, if that was recent. */

@@ -111,7 +111,6 @@ function proveService({ facts, member, healthy }: DrainContext): GateResult {
       const heard = `${joinLabels(unread)} ${plural(unread, 'has', 'have')} taken part in raft after a recent write`;
       return markUnchecked(`${heard}, but ${plural(unread, 'its', 'their')} reads and lag are not checked`, 'lag');
     }
-    // Recordings up to 0.18 have a read only now and then.
     const read = working.every(({ reads }) => reads === 'served') ? 'served a read' : 'reached the leader';
     return proof(`${joinLabels(working)} ${plural(working, 'has', 'have')} just ${read} and stored a write`);
   }

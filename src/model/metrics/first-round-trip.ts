@@ -82,9 +82,9 @@ const statusColumn: ColumnDefinition = (moment, id) => moment.member(id)?.status
 
 /** The part of a linearizable read that the member spends waiting for the leader and its quorum. */
 const readColumn: ColumnDefinition = (moment, id) => {
-  const { linearizable, status, ownReads } = moment.member(id) ?? {};
-  // Recordings up to 0.18 repeat a read for many samples.
-  if (ownReads === undefined) return undefined;
+  const { linearizable, status } = moment.member(id) ?? {};
+  // Samples repeat a read until the next one ends.
+  if (linearizable?.at === moment.previous?.member(id)?.linearizable?.at) return undefined;
   return linearizable?.seconds === undefined || status === undefined
     ? undefined
     : linearizable.seconds - status.rttSeconds;

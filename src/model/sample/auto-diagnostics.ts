@@ -7,8 +7,6 @@ import type { PastSample } from './past-sample.ts';
 export type AutoDiagnostics = {
   /** Unlike the others, this is in only one sample. */
   readonly past?: PastSample | undefined;
-  /** Only in recordings up to 0.18: the slow fdatasync calls that `past` now has, oldest first. */
-  readonly diskStalls?: readonly LoggedStall[] | undefined;
   /** The last exit of each local etcd that is down or has just restarted. */
   readonly exits?: readonly LoggedExit[] | undefined;
   /** The repeated warnings of each running local etcd, the most important first. Empty if its log has none. */
@@ -67,9 +65,6 @@ export type DiskHog = {
   readonly name: string;
   readonly bytesPerSecond: number;
 };
-
-/** `at` is the end of the stall, in wall ms. */
-export type LoggedStall = { readonly memberId: string; readonly at: number; readonly seconds: number };
 
 /** The largest resource or key prefix. Bytes are estimates, and exclude old revisions and Secrets. */
 export type KeyspaceSample = {

@@ -56,8 +56,8 @@ export const faultFields = {
   'unit-not-loaded': ['unit', 'state'],
   'unit-masked': ['unit', 'state'],
   'unit-not-enabled': ['unit', 'state'],
-  /** The wording of another release: one that stored no facts, or one that knows more faults. */
-  recorded: ['text', 'brief', 'remedy'],
+  /** A fault that comes with its own wording. */
+  worded: ['text', 'brief', 'remedy'],
 } as const satisfies Readonly<Record<string, readonly string[]>>;
 
 export type FaultKind = keyof typeof faultFields;

@@ -19,7 +19,10 @@ export type MaintenanceLock = ProcessMark & {
   readonly by: string;
   /** The member that is being drained. */
   readonly memberId?: string | undefined;
-  /** `running`: the lock ends with its run. `prepared`: the member can go down at any moment. Absent up to 0.8. */
+  /**
+   * `running`: the lock ends with its run. `prepared`: the member can go down at any moment. A value that another
+   * program wrote has no phase, and counts as prepared if it names a member.
+   */
   readonly phase?: 'running' | 'prepared' | undefined;
   /** In wall ms, on the holder's clock. */
   readonly expiresAt?: number | undefined;

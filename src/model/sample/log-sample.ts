@@ -59,7 +59,7 @@ export type LoggedRun = {
 /** `findLoggedAdvice` returns the wording. */
 export type LoggedAdvice = {
   readonly adviceId?: string | undefined;
-  /** The wording of the release that made a recording. It is used only without a known id. */
+  /** Wording that the sample brings with it. It is used only without a known id. */
   readonly advice?: string | undefined;
 };
 
@@ -71,7 +71,7 @@ export type LoggedWarning = LoggedAdvice & {
   readonly text: string;
   /** Set if the warning is known to keep a member from joining. */
   readonly title?: string | undefined;
-  /** Undefined if the checks measure the same problem, if the line is only context, and in recordings up to 0.15. */
+  /** Undefined if the checks measure the same problem, or if the line is only context. */
   readonly finding?: WarningFinding | undefined;
 };
 

@@ -206,8 +206,9 @@ export type MemberSample = {
   readonly linearizable?: LinearizableSample | undefined;
   /** A newer linearizable read has had no response for a second. */
   readonly isReadOverdue?: boolean | undefined;
-  /** Set by every poll of etcd's API. Recordings up to 0.18 lack it, and have a linearizable read only now and then. */
   readonly ownReads?: OwnReads | undefined;
+  /** It is the leader, or the leader has just heard from it. A source that sends no read can give this instead. */
+  readonly isHeard?: boolean | undefined;
   /** Measured only after a late response, and only on the host of another member. */
   readonly tcp?: TcpSample | undefined;
   /** The raft index at which the member last announced its start, if the local WAL has that entry. */
@@ -327,7 +328,7 @@ export type StartFlags = {
   readonly forcesNewCluster?: boolean | undefined;
   /** The flags with a number, duration or boolean as value, each as `name=value`. */
   readonly tuning?: readonly string[] | undefined;
-  /** Whether any flag starts with `experimental-`. Older recordings lack it. */
+  /** Whether any flag starts with `experimental-`. */
   readonly hasExperimental?: boolean | undefined;
 };
 
@@ -345,8 +346,6 @@ export type LocalEtcd = {
 
 /** What the host of etcdoc shows about its own etcd. None of it needs a response from etcd, or a member ID. */
 export type LocalNode = {
-  /** A copy of the ID in `LocalEtcd`, which older recordings lack. */
-  readonly memberId?: string | undefined;
   /** The inspection has not finished, so the other fields are unknown. */
   readonly isPending?: boolean | undefined;
   readonly faults?: readonly StartFault[] | undefined;

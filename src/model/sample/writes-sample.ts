@@ -55,8 +55,6 @@ export type WritesSample = {
   readonly nodes?: readonly NodeSample[] | undefined;
   /** Whether the counts were scaled up from a sample of the entries, because there were too many. */
   readonly isEstimate?: boolean | undefined;
-  /** Only in recordings up to 0.16: entries that were counted but not decoded. */
-  readonly unread?: { readonly entries: number; readonly bytes: number } | undefined;
   /** Why the WAL could not be read. */
   readonly problem?: string | undefined;
 };

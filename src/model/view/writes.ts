@@ -51,9 +51,9 @@ function measureWrites(moment: Moment, seconds: number): WritesView | undefined 
   // A period from before the first sample counts if most of it is in the window.
   const periods = moments[0]?.sampleNumber === 0 ? (getPast(moment)?.facts.wal?.writers ?? []) : [];
   const read = periods.filter((period) => (moment.at - period.at) / 1000 + period.seconds / 2 <= seconds);
-  const { unread, ...rates } = sumWrites([...read, ...counted.flatMap(({ writes }) => writes ?? [])]);
+  const rates = sumWrites([...read, ...counted.flatMap(({ writes }) => writes ?? [])]);
   const rejection = describeRejection(moment, seconds, rates.total.writesPerSecond);
-  const problem = sample.writes.problem ?? rejection ?? findWalProblem(sample, samples, unread);
+  const problem = sample.writes.problem ?? rejection ?? findWalProblem(sample, samples);
   const isRejected = rejection !== undefined || hasAlarm(sample) || undefined;
   return { memberId: sample.writes.memberId, ...rates, isRejected, problem };
 }
@@ -97,7 +97,7 @@ export const writeEstimateNote = 'estimated from a sample of the writes';
 /** A larger lag is no longer a normal delay: the member is probably partitioned from the leader. */
 const maxWalLagEntries = 1000;
 
-function findWalProblem(sample: ClusterSample, samples: readonly ClusterSample[], unread: number): string | undefined {
+function findWalProblem(sample: ClusterSample, samples: readonly ClusterSample[]): string | undefined {
   const { writes } = sample;
   const lag = getMaxRaftIndex(sample) - (writes?.index ?? getMaxRaftIndex(sample));
   if (lag > maxWalLagEntries) return `the local WAL lags the cluster by ${lag} entries`;
@@ -106,8 +106,7 @@ function findWalProblem(sample: ClusterSample, samples: readonly ClusterSample[]
   const isDown = owner !== undefined && !hasResponded(owner);
   if (isWalStalled(isDown ? samples.slice(-2) : samples))
     return 'the local WAL has no new entries: its member is down or cut off';
-  if (samples.some((past) => past.writes?.isEstimate)) return writeEstimateNote;
-  return unread > 0 ? `${unread} more entries were counted but not decoded, because they arrived too fast` : undefined;
+  return samples.some((past) => past.writes?.isEstimate) ? writeEstimateNote : undefined;
 }
 
 const getMaxRaftIndex = (sample: ClusterSample) => Number(findHighestStatus(sample, 'raftIndex')?.raftIndex ?? 0n);
@@ -145,22 +144,15 @@ function addWrites(to: Totals, { puts, deletes, bytes }: WriteCount) {
 }
 
 /** Sums consecutive samples, oldest first. There is one row per writer and resource, across all namespaces. */
-export function sumWrites(
-  samples: readonly WritesSample[],
-): Omit<WritesView, 'memberId' | 'problem'> & { readonly unread: number } {
+export function sumWrites(samples: readonly WritesSample[]): Omit<WritesView, 'memberId' | 'problem'> {
   const rows = new Map<string, WriterRow>();
   const [others, total] = [createTotals(), createTotals()];
-  let [seconds, unread] = [0, 0];
+  let seconds = 0;
   const last = samples.at(-1);
   for (const sample of samples) {
     seconds += sample.seconds;
-    const { entries = 0, bytes = 0 } = sample.unread ?? {};
-    unread += entries;
-    // An entry that was counted but not decoded is at least one write.
-    for (const rest of [sample.others, { puts: entries, deletes: 0, bytes }]) {
-      addWrites(others, rest);
-      addWrites(total, rest);
-    }
+    addWrites(others, sample.others);
+    addWrites(total, sample.others);
     for (const row of rows.values()) row.sampleObjects = 0;
     for (const writer of sample.writers) {
       addWrites(total, writer);
@@ -174,7 +166,7 @@ export function sumWrites(
   const writers = [...rows.values()]
     .sort((a, b) => weighWrites(b.writes, b.bytes) - weighWrites(a.writes, a.bytes))
     .map((row) => ({ ...toWriterView(row, seconds, total.writes), ...estimate }));
-  return { seconds, writers, others: toRates(others, seconds), total: toRates(total, seconds), unread };
+  return { seconds, writers, others: toRates(others, seconds), total: toRates(total, seconds) };
 }
 
 function getOrAddRow(rows: Map<string, WriterRow>, writer: WriterSample): WriterRow {

@@ -41,6 +41,16 @@ describe('the page', () => {
     expect(metrics).toMatchObject({ from: 'http://127.0.0.1:2381/metrics', mono: 15_005, bytes: 190_000 });
   });
 
+  test('of format 1 is migrated', () => {
+    const page = JSON.parse(renderPage([makeDaemonSample(0)]));
+    const startFaults = [{ effect: 'tls', doubt: 'possible', text: 'a.key is empty', remedy: 'Restore it' }];
+    page.samples[0].members[0].host = { upSeconds: 5, startFaults };
+    const { samples } = readMemberPage(JSON.stringify({ ...page, etcdoc: 'etcdoc/member/v1' }), expected);
+    expect(samples[0]?.member.host?.startFaults).toMatchObject([
+      { answer: 'unknown', fact: { text: 'a.key is empty' } },
+    ]);
+  });
+
   test('gives a reader without TLS only its measurements', () => {
     const stats = { upSeconds: 5, busySeconds: 1, diskBytes: 9 };
     const startFiles = { volatileFiles: [{ storage: 'deleted', path: '/invented' }] } as const;
@@ -66,7 +76,7 @@ describe('the page', () => {
     const page = openMemberPage(() => 42_000);
     page.update(makeDaemonSample(30_000), memberId);
     const { etcdoc, ageSeconds, mono, instance } = JSON.parse(page.text() ?? '');
-    expect({ etcdoc, ageSeconds, mono }).toEqual({ etcdoc: 'etcdoc/member/v1', ageSeconds: 12, mono: 42_000 });
+    expect({ etcdoc, ageSeconds, mono }).toEqual({ etcdoc: 'etcdoc/member/v2', ageSeconds: 12, mono: 42_000 });
     expect(instance).not.toBe(JSON.parse(renderPage([makeDaemonSample(0)])).instance);
   });
 

@@ -83,7 +83,6 @@ const writes = {
   others: { puts: 7, deletes: 2, bytes: 900 },
   nodes: [{ name: 'w-01', state: 'cordoned', cordonedAt: 1_766_000_000_000 }],
   isEstimate: true,
-  unread: { entries: 12, bytes: 44_000 },
   problem: 'etcd’s log',
 } as const;
 
@@ -169,6 +168,7 @@ const sample: EveryField<ClusterSample> = {
       tunnelError: error,
       linearizable: { at: 1_759_999_990_000, seconds: 0.004, error },
       isReadOverdue: true,
+      isHeard: true,
       ownReads: { total: 12, slow: 1 },
       tcp: { sent: 40, retransmitted: 9 },
       announcedIndex: 12,
@@ -269,7 +269,6 @@ const sample: EveryField<ClusterSample> = {
   writes,
   localEtcd: { memberId: 'a', pid: 77, restarts: { a: 2 } },
   localNode: {
-    memberId: 'a1',
     isPending: true,
     faults: [startFault],
     supervisor: { unit: 'kubelet', state: 'failing', isEtcd: true, lastError: 'swap is on' },
@@ -346,7 +345,6 @@ const sample: EveryField<ClusterSample> = {
       walProblem: 'denied',
       logProblem: 'missing',
     },
-    diskStalls: [{ memberId: 'a', at: 1, seconds: 8 }],
     warnings: [
       {
         memberId: 'a',

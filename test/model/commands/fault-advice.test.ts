@@ -1,18 +1,14 @@
 import { expect, test } from 'vitest';
-import { hostSchema, toRecordedFaults } from '../../../src/collector/recording/section-schemas.ts';
 import { describeFault } from '../../../src/model/commands/fault-advice.ts';
 import { type FaultFact, faultFields } from '../../../src/model/sample/fault-facts.ts';
 import type { StartFault } from '../../../src/model/sample/local-node.ts';
 
 const faults = Object.entries(faultFields)
-  .filter(([kind]) => kind !== 'recorded')
+  .filter(([kind]) => kind !== 'worded')
   .map(([kind, names]): StartFault => {
     const fact = { kind, ...Object.fromEntries(names.map((name) => [name, `/etc/${name}.x`])) } as FaultFact;
     return { effect: 'tls', answer: 'no', fact };
   });
-
-const load = (stored: object) => hostSchema.parse({ upSeconds: 1, startFaults: [stored] }).startFaults?.[0];
-const store = (fault: StartFault) => toRecordedFaults([fault])?.[0] ?? expect.fail();
 
 test('every fault names its files in full, and without directories in its brief form', () => {
   for (const fault of faults) {
@@ -20,23 +16,6 @@ test('every fault names its files in full, and without directories in its brief 
     expect(`${text} ${remedy}`).not.toContain('undefined');
     expect(brief).toBe(text.replaceAll(/\/etc\/(?=\w+\.x)/g, ''));
   }
-});
-
-test("a recording gets this release's advice, whatever wording it has stored", () => {
-  for (const fault of faults) expect(load({ ...store(fault), text: 'old', remedy: 'old' })).toEqual(fault);
-});
-
-test.each([
-  ['an older release', undefined],
-  ['a newer release', { kind: 'new-fault', file: '/a' }],
-  ['a release with other fields', { kind: 'pem-empty', file: '/a' }],
-])('a fault of %s keeps its wording', (_, fact) => {
-  const fault = load({ effect: 'tls', fact, text: '/pki/a.key is empty', remedy: 'Restore it' }) ?? expect.fail();
-  expect(describeFault(fault)).toMatchObject({
-    text: '/pki/a.key is empty',
-    brief: 'a.key is empty',
-    remedy: 'Restore it',
-  });
 });
 
 test("a fault from a distribution's pending settings points to those settings", () => {

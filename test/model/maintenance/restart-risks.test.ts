@@ -8,7 +8,7 @@ import type { MemberSample } from '../../../src/model/sample/sample.ts';
 import { makeView } from '../causes/views.ts';
 import { buildSamples, type Cluster } from './member-states.ts';
 
-const toFact = (text: string, remedy: string) => ({ kind: 'recorded', text, brief: text, remedy }) as const;
+const toFact = (text: string, remedy: string) => ({ kind: 'worded', text, brief: text, remedy }) as const;
 
 type Changes = Readonly<Record<string, Partial<MemberSample>>>;
 

@@ -45,13 +45,6 @@ test('rates from a sample of the entries are marked as estimates', () => {
   expect(found?.problem).toBe('estimated from a sample of the writes');
 });
 
-test('the total includes entries that were counted but not decoded', () => {
-  const found = simulateWrites([{ writes: makeWrites([makeWriter('a')], { unread: { entries: 90, bytes: 9000 } }) }]);
-  expect(found?.total.writesPerSecond).toBe(50);
-  expect(found?.others.writesPerSecond).toBe(45);
-  expect(found?.problem).toMatch(/^90 more entries were counted/);
-});
-
 test('writes that etcd rejects after logging them count only as attempts', () => {
   const status = { errors: ['alarm:CORRUPT'] };
   const view = createMonitor({ windowSeconds: 60 }).push({

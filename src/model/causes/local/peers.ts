@@ -54,7 +54,7 @@ function findSymptoms(context: CauseContext): readonly Finding[] | undefined {
   const targets = listPolledTargets(context.view);
   const gone = targets.filter(isGone);
   if (targets.length - gone.length < getQuorumSize(targets.length)) return undefined;
-  const localId = context.moment.sample.localNode?.memberId;
+  const localId = context.moment.sample.localEtcd?.memberId;
   if (gone.some(({ id }) => id === localId)) return undefined;
   const findings = getFindings(context, connectionChecks).filter(
     ({ subject, severity }) => severity !== 'info' && !gone.some(({ id }) => id === subject),

@@ -64,7 +64,7 @@ export type NodeProblem = {
 };
 
 export const findNodeMember = ({ sample }: Moment, { members }: Facts): MemberView | undefined =>
-  members.find(({ id }) => id === sample.localNode?.memberId);
+  members.find(({ id }) => id === sample.localEtcd?.memberId);
 
 /** The worst problem that only this host shows. */
 export function findNodeProblem(moment: Moment, facts: Facts): NodeProblem | undefined {

@@ -4,7 +4,7 @@ import type { EndpointSample, OtherCluster } from '../../sample/sample.ts';
 import type { Facts } from '../../view/facts.ts';
 import type { MemberView } from '../../view/view.ts';
 
-/** Another cluster that responds at some of the endpoints. Older recordings lack its `details`. */
+/** Another cluster that responds at some of the endpoints. */
 export type ForeignCluster = {
   /** In the order in which the user passed them. */
   readonly endpoints: readonly [EndpointSample, ...EndpointSample[]];

@@ -59,7 +59,7 @@ function findRepeatedWarning(moment: Moment, facts: Facts, member: MemberView): 
   if (!warnings?.length || member.access === 'down') return undefined;
   return warnings.find((warning): warning is RepeatedWarning => {
     const { memberId, count, finding } = warning;
-    if ((memberId ?? moment.sample.localNode?.memberId) !== member.id || finding === undefined) return false;
+    if ((memberId ?? moment.sample.localEtcd?.memberId) !== member.id || finding === undefined) return false;
     const since = Math.max(
       finding.firstAt,
       finding.isTransient ? findCalmSince(moment, facts) : 0,

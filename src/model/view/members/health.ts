@@ -109,7 +109,8 @@ const healthRules: readonly HealthRule[] = [
     level: 'unknown',
     matches: ({ member, reads }) =>
       member.status !== undefined && !isLearner(member) && (reads === 'late' || reads === 'untested'),
-    text: () => 'has not served the last linearizable read in time',
+    text: (_, { reads }) =>
+      reads === 'late' ? 'has not served the last linearizable read in time' : 'has served no recent linearizable read',
   },
   { label: 'NOMETRICS', level: 'unknown', matches: ({ member }) => getAccess(member) === 'api-only' },
   {

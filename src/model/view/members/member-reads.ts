@@ -1,6 +1,5 @@
 import { measureApplyLag } from '../../history/apply-lag.ts';
 import type { Moment } from '../../history/moment.ts';
-import { getPageSpan, sumIncrease } from '../../history/page-span.ts';
 import { confirmReadDelay, listRecentSlowReads, measureReadDelay } from '../../history/read-delay.ts';
 import { metricRegistry } from '../../metrics/registry.ts';
 import { findBreachedLevel } from '../../metrics/thresholds.ts';
@@ -14,23 +13,21 @@ import type { MemberSample } from '../../sample/sample.ts';
  * `served`: the last one completed in time, under the current leader.
  * `late`: it did not, but that can be chance, an election, or a fault that all members share.
  * `slow`, `blocked`: reads through this member keep exceeding the warning or the critical threshold, or failing.
+ * `heard`: there is no such read, but the member is the leader, or the leader has just heard from it.
  * `untested`: no read was possible.
- *
- * Recordings up to 0.18 have a read only now and then. In between, a member is `heard` if it is the leader or the
- * leader has received something from it, and otherwise `not-recorded`.
  */
-export type ReadState = 'served' | 'late' | 'slow' | 'blocked' | 'untested' | 'heard' | 'not-recorded';
+export type ReadState = 'served' | 'late' | 'slow' | 'blocked' | 'heard' | 'untested';
 
 export function deriveReadState(moment: Moment, member: MemberSample): ReadState {
   if (isLearner(member) || !hasApi(member)) return 'untested';
   const level = findLevel(confirmReadDelay(moment, member.id));
   if (level !== undefined && listSharedWaits(moment).length === 0) return level === 'critical' ? 'blocked' : 'slow';
   if (level !== undefined || isLate(moment, member.id)) return 'late';
-  if (member.ownReads === undefined) return recallReadState(moment, member);
   // A user who is denied reads less often, and gets no yes from a gate.
   const staleAt = moment.sample.lockProblem === 'denied' ? 0 : moment.at - validSeconds(moment) * 1000;
   const fromAt = Math.max(staleAt, moment.changes('leader').at(-1)?.at ?? Number.POSITIVE_INFINITY);
-  return hasCompletedRead(member, fromAt) ? 'served' : 'untested';
+  if (hasCompletedRead(member, fromAt)) return 'served';
+  return member.isHeard ? 'heard' : 'untested';
 }
 
 /** Whether a read has succeeded since `fromAt`, however slowly. An overdue read after a fast one looks like a stall. */
@@ -67,21 +64,6 @@ export function listSharedWaits(moment: Moment): readonly MemberSample[] {
 
 /** How long the result of a read counts. */
 const validSeconds = ({ sample }: Moment): number => Math.max(10, 2.5 * sample.intervalSeconds);
-
-/** How long the leader's traffic counts in an older recording. */
-const trafficSeconds = 2;
-
-function recallReadState(moment: Moment, member: MemberSample): ReadState {
-  const { at = 0, value: leader } = moment.changes('leader').at(-1) ?? {};
-  if (leader?.state !== 'leader') return 'not-recorded';
-  const first = moment.since(validSeconds(moment));
-  if (hasCompletedRead(member, Math.max(at, first.at))) return 'served';
-  if (leader.id === member.id) return 'heard';
-  const span = getPageSpan(moment, leader.id, trafficSeconds);
-  return sumIncrease(span, 'etcd_network_peer_received_bytes_total', { From: member.id }) > 0
-    ? 'heard'
-    : 'not-recorded';
-}
 
 const isLate = (moment: Moment, id: string): boolean => findLevel(measureReadDelay(moment, id) ?? 0) !== undefined;
 

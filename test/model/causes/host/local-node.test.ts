@@ -32,7 +32,7 @@ const complaint = {
 
 function diagnose(changes: Partial<ClusterSample>, samples: readonly ClusterSample[] = buildSamples({})) {
   const view = makeView(
-    samples.map((sample) => ({ ...sample, localNode: { memberId }, ...changes })),
+    samples.map((sample) => ({ ...sample, localEtcd: { memberId, restarts: {} }, localNode: {}, ...changes })),
     { distribution: 'kubeadm' },
   );
   const { headline, effect, why } = getDiagnosis(view);
@@ -40,8 +40,8 @@ function diagnose(changes: Partial<ClusterSample>, samples: readonly ClusterSamp
 }
 
 test.each<[RegExp, Partial<ClusterSample>]>([
-  [/^healthy/, { localNode: { memberId, apiServer: { endpoint: refused.endpoint } } }],
-  [/^unhealthy: The API server cannot use etcd: connection refused/, { localNode: { memberId, apiServer: refused } }],
+  [/^healthy/, { localNode: { apiServer: { endpoint: refused.endpoint } } }],
+  [/^unhealthy: The API server cannot use etcd: connection refused/, { localNode: { apiServer: refused } }],
   [/^unhealthy: RKE2 failed to join/, { diagnostics: { complaint } }],
   [/^degraded: etcd started without data/, { diagnostics: { emptyStart: { at: startTimeMs, dataDir: '/data' } } }],
   [/^healthy/, { diagnostics: { emptyStart: { at: startTimeMs - 3_600_000, dataDir: '/data' } } }],
@@ -84,7 +84,7 @@ test('whichever cause explains a member that is not running, its exit is shown',
   for (const { samples, id } of cases) {
     const changes = {
       endpoints: [refused],
-      localNode: { memberId: id },
+      localEtcd: { memberId: id, restarts: {} },
       diagnostics: exited('fatal', { memberId: id }),
     };
     expect.soft(diagnose(changes, samples)).toMatch(/^(?!healthy).*its own words/);

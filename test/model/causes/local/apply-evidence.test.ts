@@ -25,13 +25,13 @@ function diagnose({ diagnostics, node }: Source, state: State, away: number, oth
       ? {}
       : { a: state, ...[{}, { b: others, c: leaderless(seconds) }, { b: others, c: others }][away - 1] };
   const samples = simulateSamples(60, plans).map((sample, index) =>
-    index < 11 ? sample : { ...sample, diagnostics, localNode: { memberId, ...node } },
+    index < 11 ? sample : { ...sample, diagnostics, localEtcd: { memberId, restarts: {} }, localNode: { ...node } },
   );
   const { headline, why, do: steps } = getDiagnosis(makeView(samples));
   return { headline, why: why.join('\n'), steps: steps.map(formatStep) };
 }
 
-const fault = { answer: 'no', fact: { kind: 'recorded', text: 'REASON', brief: 'REASON', remedy: 'FIX' } } as const;
+const fault = { answer: 'no', fact: { kind: 'worded', text: 'REASON', brief: 'REASON', remedy: 'FIX' } } as const;
 const failing = { unit: 'k3s', state: 'failing', lastError: 'REASON' } as const;
 const failure = {
   effect: 'supervisor',

@@ -22,8 +22,9 @@ describe('history', () => {
   });
 
   test('the local log dates a stall', () => {
-    const diskStalls = [{ memberId: toMemberId('b'), at: startTimeMs - 20_000, seconds: 8 }];
-    const view = makeView(samples.map((sample) => ({ ...sample, diagnostics: { diskStalls } })));
+    const events = [{ kind: 'slow-fsync', at: startTimeMs - 20_000, seconds: 8 }] as const;
+    const past = { memberId: toMemberId('b'), log: { from: startTimeMs - 60_000, events } };
+    const view = makeView(samples.map((sample) => ({ ...sample, diagnostics: { past } })));
     expect(getDiagnosis(view).headline).toBe('b works now, but its fsync stalled 2 times, most recently 24s ago.');
     expect(assessCluster(view, 'warning').exitCode).toBe(0);
   });
