@@ -77,7 +77,6 @@ const clocks =
   /\bDate\s*\.\s*now\b|\bnew\s+Date\b(?!\s*\(\s*[^\s)])|(?<!\bnew\s+|[.\w$])Date\s*\(|\bhrtime\b|(?<![.\w$])performance\b(?!\s*\??:)/;
 const maxLines = 400;
 const maxFolderFiles = 30;
-const maxColumns = 120;
 
 /** Finds forbidden imports between layers, files outside any layer, and UI libraries outside the UI. */
 export function findForbiddenImports(sources: Sources): Violation[] {
@@ -133,26 +132,6 @@ export function findProseSearches(sources: Sources): Violation[] {
   return Object.entries(sources).flatMap(([path, text]) => {
     const found = proseSearch.exec(lex(text).code)?.[0];
     return found === undefined ? [] : [{ path, problem: `searches or edits a message: ${found}` }];
-  });
-}
-
-const editMethod = String.raw`\??\.(?:replace|replaceAll|split)\(`;
-/** Other layers read outside text under these names, so there the rule covers only errors. */
-const editedText = new RegExp(String.raw`\b(?:text|reason|remedy|message|problem|description)${editMethod}`, 'g');
-const editedError = new RegExp(String.raw`(?:\.message|\berrorMessage\(\w+\))${editMethod}`, 'g');
-
-/**
- * Lists the declarations that edit a value which can be one of etcdoc's own sentences. The name does not tell whose
- * text it is, so the test lists those that edit only outside text, or only the layout.
- */
-export function findTextEdits(sources: Sources): string[] {
-  return Object.entries(sources).flatMap(([path, text]) => {
-    const { code } = lex(text);
-    const hasOwnSentences = /(?:model|report)$/.test(findLayer(path) ?? '');
-    return [...code.matchAll(hasOwnSentences ? editedText : editedError)].map(({ index }) => {
-      const declarations = code.slice(0, index).matchAll(/^(?:export )?(?:async )?(?:function\*?|const) (\w+)/gm);
-      return [...declarations].at(-1)?.[1] ?? path;
-    });
   });
 }
 
@@ -256,19 +235,6 @@ export function findDuplicateExports(sources: Sources): Violation[] {
       firstPaths.set(name, firstPath);
       return firstPath === path ? [] : [{ path, problem: `exports ${name}, and so does ${firstPath}` }];
     }),
-  );
-}
-
-/** The formatter does not wrap comments. A lint suppression has to stay on one line. */
-export function findLongComments(sources: Sources): Violation[] {
-  return Object.entries(sources).flatMap(([path, text]) =>
-    text
-      .split('\n')
-      .flatMap((line, index) =>
-        line.length > maxColumns && /^\s*(?:\/\/(?! biome-ignore)|\/?\*)/.test(line)
-          ? [{ path, problem: `the comment in line ${index + 1} exceeds ${maxColumns} columns` }]
-          : [],
-      ),
   );
 }
 

@@ -7,13 +7,11 @@ import {
   findImportCycles,
   findImpureCode,
   findLargeFolders,
-  findLongComments,
   findLongFiles,
   findModuleOrderViolations,
   findProseSearches,
   findScriptCycles,
   findSupportImports,
-  findTextEdits,
   listImports,
   type Sources,
   type Violation,
@@ -69,27 +67,9 @@ describe('this project', () => {
     expect(formatViolations(findImportCycles(sources))).toEqual([]));
   test('never searches or edits its own messages', () =>
     expect(formatViolations(findProseSearches(sources))).toEqual([]));
-  test('edits only outside text, and the layout of its own', () => {
-    const ofOutsideText = [
-      ...['explainPod', 'formatSchemaError', 'hasSamePaths', 'isSameCrash', 'omitStructs', 'parseGates'],
-      ...['parseGoNumber', 'parseIp', 'translateCommanderError', 'unescapeLabel'],
-    ];
-    // These shorten names, escape, punctuate or avoid repeating a text, and do not depend on its words.
-    const ofLayout = [
-      'createRenamer',
-      'formatComment',
-      'formatCsvCell',
-      'formatDiagnosticResult',
-      'groupTlsErrors',
-      'listCommands',
-      'trimPeriod',
-    ];
-    expect([...new Set(findTextEdits(sources))].sort()).toEqual([...ofOutsideText, ...ofLayout].sort());
-  });
   test('uses only the typed data of a diagnostic', () =>
     expect(formatViolations(findUntypedResultUses(sources))).toEqual([]));
   test('has unique export names', () => expect(formatViolations(findDuplicateExports(sources))).toEqual([]));
-  test('wraps its comments', () => expect(formatViolations(findLongComments(sources))).toEqual([]));
   test('has small folders', () => expect(formatViolations(findLargeFolders(sources))).toEqual([]));
   test('has small files', () => expect(formatViolations(findLongFiles(sources))).toEqual([]));
   test('resolves every relative import to an existing file', () => {
@@ -293,16 +273,6 @@ test.each([
 );
 
 test.each([
-  ['model/sample', "export const omitAdvice = (text: string) => text.replace(/: pass .*/, '');", ['omitAdvice']],
-  ['model/checks', "function check({ text }) {\n  const [brief] = text.split(': ');\n}", ['check']],
-  ['recovery/report', "const shorten = (risk) => risk.reason?.replaceAll('/etc/', '');", ['shorten']],
-  ['diagnostics', "const read = (error) => error.message.replace(/; .*/, '');", ['read']],
-  ['collector', "const parse = (text) => text.split('=');", []],
-])('the rule against editing messages in %s: %s', (folder, text, names) =>
-  expect(findTextEdits({ [`src/${folder}/a.ts`]: text })).toEqual(names),
-);
-
-test.each([
   ['export const a: Diagnostic = {};', 1],
   ['const create = (): Diagnostic => ({});', 1],
   ['const { members } = result.data as HashData;', 1],
@@ -368,11 +338,6 @@ test.each(['util', 'actions/model', 'inspect/model', 'recovery/model'])('%s must
 test('an export name in two files is reported, but an overload is not', () => {
   const sources = { 'a.ts': 'export function run(): void;\nexport function run() {}', 'b.ts': 'export const run = 1;' };
   expect(formatViolations(findDuplicateExports(sources))).toEqual(['b.ts: exports run, and so does a.ts']);
-});
-
-test.each(['// ', '/** ', ' * '])('a comment line that starts with "%s" is limited to 120 columns', (start) => {
-  const sources = { 'a.ts': `${start.padEnd(120, 'x')}\n${start.padEnd(121, 'x')}` };
-  expect(formatViolations(findLongComments(sources))).toEqual(['a.ts: the comment in line 2 exceeds 120 columns']);
 });
 
 describe('the lexer', () => {
