@@ -8,6 +8,9 @@ import type { LogOwner } from '../look-back/read-log-past.ts';
 import { type FindServers, type LocalServer, pickOwnServer } from './local-servers.ts';
 import type { Watcher } from './watcher.ts';
 
+/** The CPU time that the search of a large log can take from the first polls. */
+const logBudgetMs = 250;
+
 /** The result waits this long for a port-forward to open, because the member's metrics have its start time. */
 const maxTunnelWaitMs = 10_000;
 
@@ -76,7 +79,8 @@ async function readFiles(
     const isServerName = matchPolledServerNames(members);
     return readWalPast(location, { until, lastIndex: writes.index, skipNodes, isServerName, signal });
   };
-  const readLog = async () => (await import('../look-back/read-log-past.ts')).readLogPast(server, until, signal);
+  const readLog = async () =>
+    (await import('../look-back/read-log-past.ts')).readLogPast(server, until, { budgetMs: logBudgetMs, signal });
   const [wal, log] = await Promise.allSettled([readWal(), readLog()]);
   return {
     memberId: server.memberId,

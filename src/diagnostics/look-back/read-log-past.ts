@@ -8,7 +8,7 @@ import { createEntryReader } from '../server-log/parse/read-entries.ts';
 import { extractLoggedSeconds, matchLogPattern } from '../server-log/patterns/match-pattern.ts';
 import { startPattern } from '../server-log/patterns/server.ts';
 import { createTemporaryEtcdFilter } from '../server-log/temporary-etcd.ts';
-import { searchLog } from './search-log.ts';
+import { type SearchLimits, searchLog } from './search-log.ts';
 
 /** Every line that can become an event has one of these. Each costs one pass over the log. */
 const phrases = [
@@ -32,8 +32,8 @@ const maxEvents = 2000;
 export type LogOwner = { readonly location: EtcdLocation; readonly memberId: string };
 
 /** Throws if the log cannot be read, or if it could be another server's. */
-export async function readLogPast(owner: LogOwner, until: number, signal: AbortSignal): Promise<LogPast> {
-  const matches = await searchLog(owner.location, { phrases, since: until - lookBackSeconds * 1000, signal });
+export async function readLogPast(owner: LogOwner, until: number, limits: SearchLimits): Promise<LogPast> {
+  const matches = await searchLog(owner.location, { phrases, since: until - lookBackSeconds * 1000, ...limits });
   if (matches === undefined) throw new Error('no log was found');
   const { events, authors } = parseLogEvents(matches.lines);
   const isOwn =

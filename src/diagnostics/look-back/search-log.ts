@@ -9,10 +9,13 @@ import { createEntryReader } from '../server-log/parse/read-entries.ts';
 /** The lines with one of the phrases, oldest first. The search was complete from `from` (wall ms) on. */
 export type LogMatches = { readonly lines: readonly string[]; readonly from: number };
 
-type Search = { readonly phrases: readonly string[]; readonly since: number; readonly signal: AbortSignal };
+/** `budgetMs` limits the time that is spent on matching lines. */
+export type SearchLimits = { readonly budgetMs: number; readonly signal: AbortSignal };
+
+type Search = SearchLimits & { readonly phrases: readonly string[]; readonly since: number };
 
 /** These bound the CPU time and the disk reads. */
-const maxSearched = { bytes: 128 * 2 ** 20, ms: 250, matches: 10_000, journalLines: 10_000 };
+const maxSearched = { bytes: 128 * 2 ** 20, matches: 10_000, journalLines: 10_000 };
 const chunkBytes = 512 * 1024;
 /** A longer line has a request or a stack trace in it. */
 const maxLineBytes = 4096;
@@ -27,7 +30,7 @@ export async function searchLog(location: EtcdLocation, search: Search): Promise
   const { sources } = await runDeferredReads(() => findServerLog(getLogLocations(location), location, 0, tail));
   const unit = sources[0]?.unit;
   if (unit !== undefined) return searchJournal(unit, location.root, search);
-  const budget = { ...maxSearched };
+  const budget = { ...maxSearched, ms: search.budgetMs };
   const lines: string[] = [];
   let from: number | undefined;
   for (const { name } of sources.toReversed()) {

@@ -20,9 +20,9 @@ describe('the log', () => {
   };
   const toElection = (secondsAgo: number, author = 'abc') =>
     toLine(secondsAgo, `raft.node: ${author} elected leader def at term ${1000 - secondsAgo}`);
-  function read(text: string) {
+  function read(text: string, budgetMs = Number.POSITIVE_INFINITY) {
     const logs = [{ files: join(makeTempDirectory({ 'etcd.log': text }), 'etcd.log') }];
-    return readLogPast({ location: { root: '/', clientPorts: [], logs }, memberId: 'abc' }, now, signal);
+    return readLogPast({ location: { root: '/', clientPorts: [], logs }, memberId: 'abc' }, now, { budgetMs, signal });
   }
 
   test('has every election of the window, wherever its line is', async () => {
@@ -38,6 +38,23 @@ describe('the log', () => {
       expect(events.map(({ at }) => (now - at) / 1000)).toEqual(expected);
     });
     await fc.assert(property, { numRuns: 10 });
+  });
+
+  test('reaches only as far as its budget allows', async () => {
+    const lines = Array.from({ length: 800 }, (_, index) => toLine(800 - index, 'apply', { key: 'x'.repeat(3000) }));
+    const { from, events } = await read(toElection(850) + lines.join('') + toElection(0), 0);
+    expect(from).toBeGreaterThan(now - 800_000);
+    expect(events).toHaveLength(1);
+  });
+
+  test('has a full database only for the alarm NOSPACE', async () => {
+    const lines = ['CORRUPT', 'NOSPACE'].flatMap((alarm, index) =>
+      ['raised', 'disarmed'].map((change) => toLine(40 - index, `alarm ${change}`, { alarm })),
+    );
+    expect((await read(toElection(50) + lines.join(''))).events.slice(1)).toEqual([
+      { kind: 'nospace-raised', at: now - 39_000 },
+      { kind: 'nospace-disarmed', at: now - 39_000 },
+    ]);
   });
 
   test('reaches only as far as its first line', async () => {
@@ -111,7 +128,7 @@ describe('the WAL', () => {
         [3, `/0/members/${id}/attributes`],
       ]),
     );
-  function read(entries: readonly (Buffer | 'election')[]) {
+  function read(entries: readonly (Buffer | 'election')[], lastIndex = entries.length) {
     const walDir = join(makeTempDirectory({}), 'wal');
     mkdirSync(walDir);
     let term = 2;
@@ -120,7 +137,7 @@ describe('the WAL', () => {
       return { entry: index + 1, term, ...(data !== 'election' && { data }) };
     });
     writeFileSync(join(walDir, '0000000000000000-0000000000000001.wal'), encodeWal(records).bytes);
-    return readWalPast({ dataDir: '', walDir }, { until, lastIndex: entries.length, skipNodes: false, signal });
+    return readWalPast({ dataDir: '', walDir }, { until, lastIndex, skipNodes: false, signal });
   }
   const listPuts = (fromAge: number, toAge: number, perSecond = 1) =>
     Array.from({ length: fromAge - toAge }, (_, index) => Array<Buffer>(perSecond).fill(put(fromAge - index))).flat();
@@ -134,6 +151,12 @@ describe('the WAL', () => {
     expect(past.ticks[0]?.[0]).toBeGreaterThanOrEqual(until - 900_000);
     expect(past.ticks[0]?.[0]).toBeLessThan(until - 860_000);
     expect(JSON.stringify(past)).not.toContain('hunter2');
+  });
+
+  test('ends with the entry of the first sample', async () => {
+    const before = [...listPuts(60, 0), 'election'] as const;
+    const { events } = await read([...before, announce('abc'), 'election'], before.length);
+    expect(events).toMatchObject([{ kind: 'election', term: 3 }]);
   });
 
   test('counts every write, and estimates the writers of a heavy load', async () => {

@@ -196,6 +196,14 @@ test.each<[string, Edit[], Cluster]>([
   expect(askAboutC(edits, cluster, ignorableReasons).answer).toMatch(/^(no|wait|unknown)$/);
 });
 
+test.each<[string, Edit]>([
+  ['the next start', editHost({ inspection: undefined, isStartPending: true })],
+  ['a node', editMembers('b', () => ({ node: undefined, nodeProblem: 'not read yet', nodePending: true }))],
+])('--ignore does not cover the pending check of %s', (_, edit) => {
+  expect(askAboutC([edit]).ignorable).toEqual([]);
+  expect(askAboutC([edit], {}, ignorableReasons).answer).toBe('unknown');
+});
+
 test.each<[string, string, Record<string, number>, string[] | undefined]>([
   ['the address of c', 'no', { vm1: 300, vm2: 300, vm3: 0 }, ['10.0.0.3']],
   ['the address of b', 'yes', { vm1: 300, vm2: 0, vm3: 300 }, ['10.0.0.2']],

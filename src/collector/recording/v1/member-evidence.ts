@@ -6,7 +6,7 @@ import type { MemberSample } from '../../../model/sample/sample.ts';
 import { getNested, isRecord } from '../../../util/json.ts';
 import { internPageShape } from '../../metrics/parse-metrics.ts';
 import { fromRecordedSample, sampleSchema } from '../recording-format.ts';
-import { getObject, listObjects, type StoredObject } from './stored-json.ts';
+import { listObjects, type StoredObject } from './stored-json.ts';
 
 // Up to 0.18, a poll gathered less evidence about each member. Such samples have no `ownReads`.
 
