@@ -229,7 +229,8 @@ export function findLongFiles(sources: Sources): Violation[] {
 export function findDuplicateExports(sources: Sources): Violation[] {
   const declaration = /^export (?:async )?(?:function\*?|const|let|class|type|interface) (\w+)/gm;
   const firstPaths = new Map<string, string>();
-  return Object.entries(sources).flatMap(([path, text]) =>
+  const written = Object.entries(sources).filter(([path]) => !path.endsWith('_pb.ts'));
+  return written.flatMap(([path, text]) =>
     [...text.matchAll(declaration)].flatMap(([, name = '']) => {
       const firstPath = firstPaths.get(name) ?? path;
       firstPaths.set(name, firstPath);

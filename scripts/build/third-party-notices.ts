@@ -26,6 +26,8 @@ const extraLicenseTexts: Readonly<Record<string, (directory: string) => readonly
     `${readLeadingComment(join(directory, 'dist/esm/wire/binary-encoding.js'))}\n\n${readLicenseText('Apache-2.0')}`,
     readLeadingComment(join(directory, 'dist/esm/wire/varint.js')),
   ],
+  '@connectrpc/connect': readConnectLicense,
+  '@connectrpc/connect-node': readConnectLicense,
   'ink-table': () => [renderMitLicense('Copyright (c) Matic Zavadlal')],
   undici: () => [`It holds llhttp:\n\n${renderMitLicense('Copyright Fedor Indutny, 2018.')}`],
   'yoga-layout': () => [renderMitLicense('Copyright (c) Meta Platforms, Inc. and affiliates.')],
@@ -125,6 +127,10 @@ const readLicenseText = (id: string): string =>
   read(id === 'Apache-2.0' ? join(root, 'LICENSE') : join(root, `scripts/licences/${id}.txt`));
 
 const renderMitLicense = (copyright: string): string => `${copyright}\n\n${readLicenseText('MIT')}`;
+
+function readConnectLicense(directory: string): readonly string[] {
+  return [`${readLeadingComment(join(directory, 'dist/esm/index.js'))}\n\n${readLicenseText('Apache-2.0')}`];
+}
 
 function readLeadingComment(path: string): string {
   const lines = read(path).split('\n');

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { escapeKey } from '../../collector/etcd-files/keys.ts';
-import type { EtcdClient, StoredKey } from '../../collector/transport/grpc/etcd-client.ts';
+import type { EtcdClient, KeyRecord } from '../../collector/transport/grpc/etcd-client.ts';
 import { getNextKey, getPrefixEnd, unboundedKey } from '../../collector/transport/grpc/key-ranges.ts';
 import { isDenied } from '../../collector/transport/grpc/rpc-errors.ts';
 import type { KeyRange } from '../../collector/transport/grpc/rpcs.ts';
@@ -37,9 +37,9 @@ export async function listClusterKeys(cluster: Cluster, query: KeyQuery, onCount
 
   const throttle = createThrottle();
   const want = query.withSizes ? 'values' : 'keys';
-  const fetchPage: FetchPage<StoredKey> = (range) =>
+  const fetchPage: FetchPage<KeyRecord> = (range) =>
     throttle(() => cluster.client(member.id).values({ ...range, revision, want }, cluster.deadlineMs));
-  async function* fetchPages(): AsyncGenerator<readonly StoredKey[]> {
+  async function* fetchPages(): AsyncGenerator<readonly KeyRecord[]> {
     try {
       for (const prefix of prefixes)
         for (const range of toRanges(prefix, query.after)) yield* walkRange(fetchPage, range);
@@ -80,7 +80,7 @@ function toRanges(prefix: Uint8Array, after: Uint8Array | undefined): KeyRange[]
   return end === unboundedKey || Buffer.compare(key, end) < 0 ? [{ key, end }] : [];
 }
 
-type Pages = AsyncIterable<readonly StoredKey[]>;
+type Pages = AsyncIterable<readonly KeyRecord[]>;
 
 async function* streamKeys(pages: Pages, { withSizes }: KeyQuery): AsyncGenerator<readonly ListedKey[]> {
   for await (const page of pages)

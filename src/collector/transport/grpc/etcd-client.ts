@@ -23,9 +23,9 @@ export type ListedMember = {
   readonly learner: boolean;
 };
 
-export type StoredKey = Readonly<Omit<KeyValue, '$typeName' | '$unknown'>>;
+export type KeyRecord = Readonly<Omit<KeyValue, '$typeName' | '$unknown'>>;
 
-export type KeyWithValue = Omit<StoredKey, 'key'>;
+export type KeyWithValue = Omit<KeyRecord, 'key'>;
 
 export type SnapshotPart = { readonly bytes: Uint8Array; readonly remainingBytes: number };
 
@@ -101,7 +101,7 @@ export function createEtcdClient(endpoint: string, context: MemberContext) {
         from: toResponder(header),
         revision: header?.revision ?? 0n,
         count: Number(count),
-        kvs: kvs as readonly StoredKey[],
+        kvs: kvs as readonly KeyRecord[],
         more,
       };
     },

@@ -148,7 +148,7 @@ describe('each failure yields one typed error', () => {
       'auth',
       /^etcdserver: permission denied$/,
     ],
-    ['no trailers', 'no-trailers', 'rpc', /./],
+    ['no trailers', 'no-trailers', 'reset', /./],
     ['a stream that is reset', 'reset', 'reset', /closed the connection/],
     ['a connection that is closed', 'close', 'reset', /closed the connection/],
     ['no answer', 'never', 'timeout', /did not respond within 400 ms/],
