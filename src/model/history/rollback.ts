@@ -170,10 +170,10 @@ function hasLostMostVoters(before: ClusterContents, after: ClusterContents): boo
   return after.voters.length < before.voters.length && 2 * remaining.length < before.voters.length;
 }
 
-/** Only a new process can lose data, and it needs a new connection. */
+/** Only a new process can lose data, and it needs a new connection. An unknown connection can be new. */
 function isAnotherProcess({ sample }: Observation, { leader }: Observation): boolean {
   const before = sample.members.find(({ id }) => id === leader.id)?.status;
-  return before === undefined || before.connectedMono !== leader.status.connectedMono;
+  return before?.connectedMono === undefined || before.connectedMono !== leader.status.connectedMono;
 }
 
 /** A partitioned leader can lag behind its successor without having lost anything. */

@@ -127,13 +127,6 @@ test('format 2 is not migrated', async () => {
   expect(sample?.endpoints[0]?.error).toEqual(refused);
 });
 
-test('a connection counts as new after a poll without a response', async () => {
-  const samples = await load(
-    [status, status, undefined, status].map((one) => ({ members: [makeMember('a', { status: one })] })),
-  );
-  expect(samples.map(({ members }) => members[0]?.status?.connectedMono)).toEqual([0, 0, undefined, 6000]);
-});
-
 describe('a member is heard', () => {
   async function listHeard(bytes: readonly (readonly number[])[], fields = {}) {
     const samples = bytes.map((values, index) => {

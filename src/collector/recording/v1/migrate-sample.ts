@@ -14,7 +14,6 @@ export function createV1Migration(getShape: (id: unknown) => PageShape | undefin
     migrateVolatileData,
     migrateUnreadWrites,
     migrateDiskStalls,
-    createConnectionTimeMigration(),
     createWitnessMigration(getShape),
     createLeaderContactMigration(getShape),
   ];
@@ -56,19 +55,4 @@ function migrateDiskStalls(sample: StoredObject): void {
     stall.memberId === memberId ? { kind: 'slow-fsync', at: stall.at, seconds: stall.seconds } : [],
   );
   diagnostics.past ??= { memberId, log: { from: sample.at, events } };
-}
-
-/** Early releases stored no connection time. A connection counts as new after each poll without a response. */
-function createConnectionTimeMigration(): (sample: StoredObject) => void {
-  let connected = new Map<unknown, unknown>();
-  return ({ members, mono }) => {
-    const before = connected;
-    connected = new Map();
-    for (const member of listObjects(members)) {
-      const status = getObject(member.status);
-      if (status === undefined) continue;
-      status.connectedMono ??= before.get(member.id) ?? mono;
-      connected.set(member.id, status.connectedMono);
-    }
-  };
 }
