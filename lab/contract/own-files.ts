@@ -3,10 +3,12 @@ import { runProgram } from '../program/program.ts';
 import { type Contract, sortUnique } from './contract.ts';
 import { listFields, parseJsonOutput } from './json-fields.ts';
 
-/** Returns the paths of the recording and the config file that a release wrote (scripts/release/user-files.ts). */
+/** Returns the paths of the files that a release wrote (scripts/release/user-files.ts). */
 export const locateOwnFiles = (releaseFolder: string) => ({
   recording: join(releaseFolder, 'recordings/node-reboot.ndjson.gz'),
   config: join(releaseFolder, 'saved-config.yaml'),
+  bundle: join(releaseFolder, 'bundle.tar.gz'),
+  baseline: join(releaseFolder, 'keyspace.json'),
 });
 
 /** Replays a release's recording with its config file, and lists the JSON fields, CSV columns and exit codes. */

@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { startKubernetesLoad } from '../../lab/clients/kubernetes-load.ts';
@@ -25,7 +25,7 @@ thresholds:
     learner: false
 `;
 
-/** Has the program under test record a node reboot on a real cluster and save its screen settings. */
+/** Has the program under test write each kind of file that users keep, on a real cluster. */
 export async function writeUserFiles(releaseFolder: string): Promise<void> {
   const { recording, config } = locateOwnFiles(releaseFolder);
   writeFileSync(config, customConfig);
@@ -33,6 +33,7 @@ export async function writeUserFiles(releaseFolder: string): Promise<void> {
   const load = startKubernetesLoad(cluster);
   try {
     writeFileSync(recording, gzipSync(await recordNodeReboot(cluster, config)));
+    await saveBundleAndBaseline(cluster, releaseFolder);
   } finally {
     await load.stop();
     await cluster.stop();
@@ -70,6 +71,14 @@ async function recordNodeReboot(cluster: LabCluster, config: string): Promise<st
   }
   await recorder;
   return readFileSync(file, 'utf8');
+}
+
+async function saveBundleAndBaseline({ endpoints, members }: LabCluster, releaseFolder: string): Promise<void> {
+  const { bundle, baseline } = locateOwnFiles(releaseFolder);
+  const source = ['--endpoints', endpoints.join(), '--data-dir', members[0]?.dataDir ?? '', '--host-root', '/'];
+  const { stderr } = await runProgram(['bundle', bundle, ...source]);
+  if (!existsSync(bundle)) throw new Error(`no bundle was written: ${stderr}`);
+  writeFileSync(baseline, (await runProgram(['diagnose', 'keyspace', '-o', 'json', ...source])).stdout);
 }
 
 /** Changes the sort order, window and layout, and returns the `view:` section that the key V shows. */
