@@ -70,6 +70,8 @@ type IncidentTiming = {
   readonly baselineSeconds?: number;
   /** Maximum sampling time after the injection. Default: 60, or 20 if no cause is expected. */
   readonly watchSeconds?: number;
+  /** Recording time between the detection and the recovery. Default: 3. */
+  readonly lastingSeconds?: number;
   /** Recording time after recovery. Default: 25 more than the settle time. */
   readonly recoveredSeconds?: number;
   /** Default: 1. */

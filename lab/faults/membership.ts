@@ -65,6 +65,8 @@ export const membershipFaults = {
       await restartWith(['--heartbeat-interval=100', '--election-timeout=1000']);
       return { recover: () => restartWith([]) };
     },
+    // Its flags show the cause at once, but it loses the leader only later.
+    timing: { lastingSeconds: 20 },
     headline: () => /(losing|lose) the leader: the timeouts differ/,
     expected: { cause: 'timeouts-differ' },
   },

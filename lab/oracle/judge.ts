@@ -4,7 +4,7 @@ import { formatStep } from '../../src/model/core/step.ts';
 import { assessDrain, listDrains, summarizeSafeToStop } from '../../src/model/maintenance/can-drain.ts';
 import type { Thresholds } from '../../src/model/metrics/thresholds.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
-import type { ClusterSample } from '../../src/model/sample/sample.ts';
+import type { ClusterSample, ErrorKind } from '../../src/model/sample/sample.ts';
 import { type Diagnosis, getDiagnosis } from '../../src/model/summary/diagnosis.ts';
 import { isUnavailable } from '../../src/model/view/members/member-state.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
@@ -187,7 +187,7 @@ function replayScenes(samples: readonly ClusterSample[], truth: Truth): readonly
       faults.toSorted((a, b) => a.removedAt - b.removedAt).at(-1);
     // Only a member's own metrics show the latency of its disk.
     const hasMetrics = members.some(
-      ({ name, metricsError }) => fault?.members.includes(name) && metricsError?.kind !== 'refused',
+      ({ name, metricsError }) => fault?.members.includes(name) && !closedKinds.includes(metricsError?.kind),
     );
     // A failpoint can be harmless, so only the rules about clients say whether it must be reported.
     const isFaultMeasurable =
@@ -246,6 +246,8 @@ function checkBadgeChanges(scenes: readonly Scene[], { faults, isWide }: Truth):
   return changes > limit ? [`the badge changed ${changes} times, and the faults justify ${limit}`] : [];
 }
 
+/** The errors of a metrics port that a firewall closes. */
+const closedKinds: readonly (ErrorKind | undefined)[] = ['refused', 'reset'];
 const calmBadges = ['HEALTHY', 'MAINTENANCE'];
 const briefOrPlanned: readonly FaultKind[] = [
   'planned-reboot',

@@ -59,7 +59,7 @@ export async function runIncident(incident: Incident, target: string | undefined
   const active = preexisting ?? (await inject());
   const deadline = Date.now() + watchSeconds * 1000;
   while (Date.now() < deadline && tracker.getDetection().detectedAt === undefined) await sleep(200);
-  await sleep(3_000);
+  await sleep((timing.lastingSeconds ?? 3) * 1000);
 
   if (target !== undefined) {
     isRecovering = true;

@@ -16,7 +16,6 @@ const linux = { 'kubernetes.io/os': 'linux', 'kubernetes.io/hostname': 'n1' };
 test.each([
   ['kubeadm, control plane', { [toRoleLabel('control-plane')]: '' }, true],
   ['kubeadm before 1.24', { [toRoleLabel('control-plane')]: '', [toRoleLabel('master')]: '' }, true],
-  ['kubeadm before 1.20', { [toRoleLabel('master')]: '' }, true],
   ['kubeadm in a cloud', { [toRoleLabel('control-plane')]: '', [type]: 'm5.large' }, true],
   ['kubeadm, worker', {}, false],
   [

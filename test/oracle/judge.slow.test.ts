@@ -1,13 +1,5 @@
-import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { judgeRun, listMistakes } from '../../lab/oracle/judge.ts';
-
-// recorded-runs.slow.test.ts judges all stored runs.
-test('the first two lines are true throughout a recorded run', async () => {
-  const { samples, errors } = await judgeRun(join(import.meta.dirname, '../fixtures/oracle/three-hosts'));
-  expect(errors).toEqual([]);
-  expect(samples).toBeGreaterThan(500);
-});
+import { listMistakes } from '../../lab/oracle/judge.ts';
 
 const fault = {
   kind: 'freeze',

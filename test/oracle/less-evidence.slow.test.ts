@@ -1,6 +1,7 @@
 import { globSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { labIgnoredReasons } from '../../lab/cluster/ignored-reasons.ts';
 import { removeMemberList, removeMetrics, removeNodes, skewClock } from '../../lab/oracle/reduce-evidence.ts';
 import { formatUtcTime } from '../../lab/samples/watch-recording.ts';
 import { createSeededRandom } from '../../lab/seeded-scenario.ts';
@@ -38,7 +39,7 @@ const reductions: Record<string, Reduction> = {
 
 /** Returns the views of the stretch, by sample index. The samples before it only fill the history. */
 function replay(samples: readonly (ClusterSample | undefined)[], from: number) {
-  const monitor = createMonitor({ windowSeconds: 60 });
+  const monitor = createMonitor({ windowSeconds: 60, ignoredReasons: labIgnoredReasons });
   const views = new Map<number, ClusterView>();
   for (const [index, sample] of samples.entries()) {
     if (sample && index < from) monitor.append(sample);

@@ -54,11 +54,11 @@ test('the page has at most 3,000 words', () => {
 
 test.each([
   ['Slow disk', 'recordings/slow-disk', '2026-11-21T04:18:15Z'],
-  ['Member down', 'incidents/disk-full', '2026-12-26T06:29:38Z'],
+  ['Member down', 'incidents/disk-full', '2027-01-08T16:32:34Z'],
   ['No quorum', 'recordings/quorum-lost-and-regained', '2026-11-21T04:19:32Z'],
   ['Database full', 'recordings/nospace', '2026-11-21T04:20:03Z'],
   ['Runaway writer', 'gallery/runaway', '2026-12-27T06:26:21Z'],
-  ['TLS errors', 'incidents/expired-certificate', '2026-12-17T12:09:02Z'],
+  ['TLS errors', 'incidents/expired-certificate', '2027-01-08T16:54:18Z'],
 ])('"%s" shows the first lines of check for %s', async (heading, recording, at) => {
   const section = page.split(/^## /m).find((text) => text.startsWith(`${heading}\n`)) ?? '';
   const shown = /```text\n(.+?)\n```/s.exec(section)?.[1] ?? 'no output in this section';

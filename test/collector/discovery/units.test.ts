@@ -99,7 +99,7 @@ describe('host files', () => {
     put('/etc/default/etcd', secure);
     writeCertificates('/pki');
     put('/pki/client.crt', new X509Certificate(client.cert).raw);
-    expect(explainFailure()).toContain('but /pki/client.crt is a DER certificate');
+    expect(explainFailure()).toContain('but /pki/client.crt contains no PEM certificate: it is binary');
   });
 
   test('reads /proc files verbatim', () => {

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import { type HostFiles, openHost } from '../../../src/collector/discovery/host-files.ts';
 import { findFilesInMemory, findOpenDataFiles, findVolatileFiles } from '../../../src/collector/host/volatile-files.ts';
-import { hostSchema } from '../../../src/collector/recording/section-schemas.ts';
 import { makeTempDirectory } from '../../diagnostics/log-files.ts';
 
 const disk = '1 0 8:1 / / rw - ext4 /dev/sda1 rw';
@@ -97,11 +96,4 @@ test.each([
   const directories = { databaseDirectory: `${data}/member/snap`, walDirectory: `${data}/member/wal` };
   const files = await findFilesInMemory(host, { ...directories, device: undefined });
   expect(files).toEqual(storage && { volatileFiles: [{ storage, path: data }] });
-});
-
-test('a recording of 0.19 keeps its volatile storage', () => {
-  const volatileData = { storage: 'memory', path: '/data' };
-  expect(hostSchema.parse({ upSeconds: 1, startFiles: { volatileData } }).startFiles).toEqual({
-    volatileFiles: [volatileData],
-  });
 });

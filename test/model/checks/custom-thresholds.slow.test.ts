@@ -199,7 +199,7 @@ thresholds:
       failed: { value: 1 },
       pause: { value: expect.closeTo(0.15), unit: 'seconds' },
     });
-    expect(a?.readings.streams).toMatchObject({ value: null, level: 'unknown', reason: 'not-read' });
+    expect(a?.readings.streams).toMatchObject({ value: null, level: 'unknown', unknown: 'not-read' });
   });
 
   test('has upper and lower thresholds', () => {

@@ -1,5 +1,6 @@
 import { globSync } from 'node:fs';
 import { expect, test } from 'vitest';
+import { takeUntilRecovery } from '../../../lab/faults/cause-tracker.ts';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { createMonitor, screenOptions } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
@@ -13,7 +14,8 @@ const graceSeconds: Partial<Record<CauseId | 'crash-loop', number>> = {
   partition: 0,
   'crash-loop': 0,
   defragmentation: 0,
-  'timeouts-differ': 0,
+  // Flags that differ are a standing warning until the member loses the leader.
+  'timeouts-differ': 7,
   'entries-not-stored': 2,
   'snapshot-failing': 40,
   'not-catching-up': 70,
@@ -42,8 +44,10 @@ function diagnose(samples: readonly ClusterSample[], cordonedId?: string) {
 test('a cordon does not change the diagnosis of a member that fails on a running host', async () => {
   const compared = new Set<string>();
   for (const file of globSync('test/fixtures/{incidents,troubles}/*.ndjson.gz')) {
-    const samples = await Array.fromAsync(readSamples(file));
-    const id = samples.flatMap(({ members }) => members).find(({ status }) => !status?.leaderId)?.id;
+    const samples = await Array.fromAsync(takeUntilRecovery(readSamples(file)));
+    const polled = samples.flatMap(({ members }) => members);
+    const { id } =
+      polled.find(({ status }) => !status?.leaderId) ?? polled.find(({ isReadOverdue }) => isReadOverdue) ?? {};
     if (id === undefined) continue;
     const [plain, cordoned] = [diagnose(samples), diagnose(samples, id)];
     for (const [index, { at, subject, cause, line }] of plain.entries()) {

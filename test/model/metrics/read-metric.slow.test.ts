@@ -7,6 +7,7 @@ import {
   sampleCluster,
   startTimeMs,
   toMemberId,
+  withRead,
 } from '../../../lab/samples/samples.ts';
 import type { MetricId } from '../../../src/model/metrics/registry.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
@@ -34,7 +35,7 @@ const sampleEveryTwoSeconds = (
   plan: (seconds: number) => MemberPlan = () => ({}),
 ) =>
   Array.from({ length: count }, (_, i) =>
-    makeSample({ seconds: i * 2, members: { a: { page: page(i * 2), ...plan(i * 2) } } }),
+    withRead(makeSample({ seconds: i * 2, members: { a: { page: page(i * 2), ...plan(i * 2) } } })),
   );
 
 describe('an unknown reading', () => {
@@ -171,7 +172,7 @@ describe('a restart', () => {
       etcd_mvcc_put_total: puts,
     });
     const samples = [page(start - 5, 4), page(start + 1, 10)].map((young, i) =>
-      makeSample({ seconds: i * 2, members: { a: { page: young } } }),
+      withRead(makeSample({ seconds: i * 2, members: { a: { page: young } } })),
     );
     expect(getReadings(samples).putsPerSecond.value).toBe(5);
     expect(buildView(samples).members[0]?.health).toBe('RESTARTED');

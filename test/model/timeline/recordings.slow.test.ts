@@ -56,11 +56,11 @@ test.each([
   ['incidents/lost-quorum', ['quorum lost for 6s; cp-1 and cp-2 down 7s']],
   ['incidents/nospace', ['database full: no writes']],
   ['incidents/partition-healed', ['cp-2: partition']],
-  ['incidents/hung-disk', ['cp-2: replication stalled']],
-  ['incidents/expired-certificate', ['cp-1: certificate']],
+  ['incidents/hung-disk', ['cp-1: replication stalled']],
+  ['incidents/expired-certificate', ['cp-2: certificate']],
   ['incidents/flapping-leader', ['6 leader changes']],
-  ['incidents/leader-moved', ['leader changed: cp-2 -> cp-1']],
-  ['incidents/furious-client', ['runaway writer: 886 writes/s']],
+  ['incidents/leader-moved', ['leader changed: cp-3 -> cp-1']],
+  ['incidents/furious-client', ['runaway writer: 760 writes/s']],
   ['recordings/learner', ['cp-4 was added', 'cp-4 was promoted']],
 ])('%s yields the entries %j, with each event in one of them', async (name, texts) => {
   const { latest } = await replayFixture(name);

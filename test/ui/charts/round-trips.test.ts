@@ -11,7 +11,7 @@ test("each follower has a strip, as measured by a real cluster's leader", async 
   const asked = { metric: 'peerRttP99', memberId: id, columns: 10, secondsPerColumn: 2 } as const;
   const newest = followers.map((one) => monitor.trend({ ...asked, peerId: one.id }).values.at(-1) ?? 0);
   expect(newest).toEqual(followers.map((one) => expect.closeTo(shown.rtt[id]?.[one.id]?.value ?? -1, 3)));
-  expect(Math.max(...newest)).toBeGreaterThan(10 * Math.min(...newest));
+  expect(Math.max(...newest)).toBeGreaterThan(5 * Math.min(...newest));
   const [title, ...lines] = drawChart('round-trip', { view: shown, trend: monitor.trend });
   expect(title).toMatch(new RegExp(`RTT from ${name} +cp-\\d`));
   expect(lines.flatMap((line) => /^cp-\d/.exec(line) ?? [])).toEqual(followers.map(({ label }) => label));

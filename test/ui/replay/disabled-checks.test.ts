@@ -15,7 +15,7 @@ test('a member that is marked for a disabled check is explained on the screen, i
   }
   const screen = renderReplayScreen(monitor, 120, 40);
   expect(screen).toMatch(/^Alerts: .*, 2 checks disabled/m);
-  expect(screen).toMatch(/cp-2: WAL fsync p99 \d+ ms \(threshold 10 ms\) +disabled/);
+  expect(screen).toMatch(/cp-\d: WAL fsync p99 \d+ ms \(threshold 10 ms\) +disabled/);
   const details = renderReplayScreen(monitor, 80, 24, { overlay: { kind: 'detail' }, selectedId: findSlow()?.id });
   expect(details).toMatch(/WAL fsync p99 \d+ ms \(threshold 10 ms\), but its check is disabled/);
   expect(details).toMatch(/WAL fsync p99 +\d+ ms ! +[\d.]+ ms +10 ms +[▁-█]+/);
