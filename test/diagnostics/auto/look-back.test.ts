@@ -1,7 +1,8 @@
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { encodeHeldLease, encodeNode, type NodeState } from '../../../lab/clients/kubernetes-nodes.ts';
 import { encodeProtobufObject } from '../../../lab/clients/kubernetes-object.ts';
 import { encodeMessage } from '../../../lab/clients/protobuf.ts';
 import { encodeWal, type WalRecordSpec } from '../../../lab/files/write-wal.ts';
@@ -55,6 +56,60 @@ describe('the log', () => {
       { kind: 'nospace-raised', at: now - 39_000 },
       { kind: 'nospace-disarmed', at: now - 39_000 },
     ]);
+  });
+
+  const peer = { 'peer-id': 'def' };
+  test.each([
+    ['abc became candidate at term 7', {}, [{ kind: 'vote', term: 7 }]],
+    ['abc became follower at term 7', {}, []],
+    [
+      'raft.node: abc changed leader from def to fed at term 7',
+      {},
+      [
+        { kind: 'leader-lost', memberId: 'def', term: 7 },
+        { kind: 'leader', memberId: 'fed', term: 7 },
+      ],
+    ],
+    ['peer became active', peer, [{ kind: 'peer-back', memberId: 'def' }]],
+    ['peer became inactive', { ...peer, error: 'EOF' }, [{ kind: 'peer-closed', memberId: 'def' }]],
+    ['peer became inactive', { ...peer, error: 'i/o timeout' }, [{ kind: 'peer-timeout', memberId: 'def' }]],
+    ['slow fdatasync', { took: '2s' }, [{ kind: 'slow-fsync', seconds: 2 }]],
+    ['slow fdatasync', { took: '900ms' }, []],
+    [
+      'leader failed to send out heartbeat on time',
+      { 'exceeded-duration': '3s' },
+      [{ kind: 'late-heartbeat', seconds: 3 }],
+    ],
+    ['apply request took too long', { took: '3s', request: 'key:"alarm " NOSPACE' }, []],
+  ])('turns "%s" %j into its events', async (message, fields, expected) => {
+    const { events } = await read(toElection(50) + toLine(40, message, fields));
+    expect(events.slice(1)).toEqual(expected.map((event) => ({ ...event, at: now - 40_000 })));
+  });
+
+  test('has a pre-vote beside the events before and after it', async () => {
+    const lines = [toElection(50), toLine(40, 'abc became pre-candidate at term 2'), toElection(30)];
+    expect((await read(lines.join(''))).events.map(({ kind }) => kind)).toEqual(['leader', 'pre-vote', 'leader']);
+  });
+
+  test.each([
+    ['that is newer than the first sample', toElection(-5)],
+    ['that is still being written', toElection(10).trimEnd()],
+    [
+      'that quotes an election in a long request',
+      toLine(10, 'raft.node: abc lost leader def at term 9', { key: 'x'.repeat(5000) }),
+    ],
+  ])('ignores a line %s', async (_, line) => {
+    expect((await read(toElection(50) + line)).events).toMatchObject([{ at: now - 50_000 }]);
+  });
+
+  test('reaches only as far as the events that it keeps', async () => {
+    const lines = Array.from({ length: 2100 }, (_, index) => toLine(600 - index / 4, 'peer became active', peer));
+    const { from, events } = await read(lines.join(''));
+    expect([events.length, events[0]?.at, from]).toEqual([2000, now - 575_000, now - 575_249]);
+  });
+
+  test('is not used if it has no timestamps', async () => {
+    await expect(read('starting\n')).rejects.toThrow('no log was found');
   });
 
   test('reaches only as far as its first line', async () => {
@@ -128,17 +183,50 @@ describe('the WAL', () => {
         [3, `/0/members/${id}/attributes`],
       ]),
     );
-  function read(entries: readonly (Buffer | 'election')[], lastIndex = entries.length) {
+  const putValue = (key: string, value: Uint8Array) =>
+    Buffer.from(
+      encodeMessage([
+        [
+          4,
+          encodeMessage([
+            [1, `/registry/${key}`],
+            [2, value],
+          ]),
+        ],
+      ]),
+    );
+  const putNode = (state: NodeState) => putValue('minions/cp-2', encodeNode('cp-2', state));
+  const addMember = {
+    type: 1,
+    data: Buffer.from(
+      encodeMessage([
+        [2, 0],
+        [3, 0xabc],
+      ]),
+    ),
+  };
+
+  /** At a `hole`, a snapshot has replaced ten entries. */
+  type Entry = Buffer | typeof addMember | 'election' | 'hole';
+  function read(
+    entries: readonly Entry[],
+    { lastIndex = Infinity, skipNodes = false, term = 2, writtenAt = until } = {},
+  ) {
     const walDir = join(makeTempDirectory({}), 'wal');
     mkdirSync(walDir);
-    let term = 2;
-    const records = entries.map((data, index): WalRecordSpec => {
-      if (data === 'election') term += 1;
-      return { entry: index + 1, term, ...(data !== 'election' && { data }) };
+    let index = 0;
+    const records = entries.map((entry): WalRecordSpec => {
+      index += entry === 'hole' ? 11 : 1;
+      if (entry === 'election') term += 1;
+      return { entry: index, term, ...(Buffer.isBuffer(entry) ? { data: entry } : typeof entry === 'object' && entry) };
     });
-    writeFileSync(join(walDir, '0000000000000000-0000000000000001.wal'), encodeWal(records).bytes);
-    return readWalPast({ dataDir: '', walDir }, { until, lastIndex, skipNodes: false, signal });
+    const file = join(walDir, '0000000000000000-0000000000000001.wal');
+    writeFileSync(file, encodeWal([...records, { committed: index, term: term + 1 }]).bytes);
+    utimesSync(file, writtenAt / 1000, writtenAt / 1000);
+    return readWalPast({ dataDir: '', walDir }, { until, lastIndex, skipNodes, signal });
   }
+  const listEvents = async (...args: Parameters<typeof read>) =>
+    (await read(...args)).events.map(({ kind, at }) => `${kind} ${(until - at) / 1000}`);
   const listPuts = (fromAge: number, toAge: number, perSecond = 1) =>
     Array.from({ length: fromAge - toAge }, (_, index) => Array<Buffer>(perSecond).fill(put(fromAge - index))).flat();
 
@@ -155,8 +243,75 @@ describe('the WAL', () => {
 
   test('ends with the entry of the first sample', async () => {
     const before = [...listPuts(60, 0), 'election'] as const;
-    const { events } = await read([...before, announce('abc'), 'election'], before.length);
+    const { events } = await read([...before, announce('abc'), 'election'], { lastIndex: before.length });
     expect(events).toMatchObject([{ kind: 'election', term: 3 }]);
+  });
+
+  test('tells a first start from a restart, and shows missing entries', async () => {
+    const entries = [
+      ...listPuts(100, 29),
+      addMember,
+      announce('abc'),
+      put(20),
+      announce('abc'),
+      put(10),
+      'hole',
+      put(0),
+    ] as const;
+    expect(await listEvents(entries)).toEqual(['join 30', 'restart 20', 'hole 10']);
+  });
+
+  test('has no election for the first leader, and no event from before the window', async () => {
+    expect(await listEvents([...listPuts(100, 20), 'election', put(0)], { term: 1 })).toEqual([]);
+    expect(await listEvents([...listPuts(2000, 1500), 'election', ...listPuts(1500, 0)])).toEqual([]);
+  });
+
+  test('has each change of a cordon, also under load and from before the window', async () => {
+    const cordon = [...listPuts(1200, 1000), putNode('cordoned'), ...listPuts(1000, 100), putNode('cordoned')];
+    const entries = [...cordon, ...listPuts(100, 99, 500), putNode('ready'), ...listPuts(99, 0), putNode('ready')];
+    expect((await read(entries)).events).toEqual([
+      { kind: 'cordon', node: 'cp-2', at: expect.toSatisfy((at) => at < until - 1_000_000) },
+      { kind: 'uncordon', node: 'cp-2', at: until - 100_000 },
+    ]);
+    expect(await listEvents(entries, { skipNodes: true })).toEqual([]);
+  });
+
+  test('keeps its clock by a lease that is too rare to be sampled', async () => {
+    const renew = (age: number) =>
+      putValue(
+        'leases/kube-system/kube-scheduler',
+        encodeHeldLease('kube-scheduler', { holder: 'cp-1', renewedAt: until - age * 1000, seconds: 15 }),
+      );
+    const entries = [200, 100, 0].flatMap((age) => [renew(age), ...Array<Buffer>(1000).fill(put(undefined))]);
+    expect((await read(entries)).ticks.map(([at]) => (until - at) / 1000)).toEqual([200, 100, 0]);
+  });
+
+  test('counts puts, deletes and transactions, and dates those that waited for an election after it', async () => {
+    const others = [5, 6].map((field) => Buffer.from(encodeMessage([[field, encodeMessage([])]])));
+    const waiting = [put(undefined), put(undefined), put(undefined)];
+    const entries = [put(100), put(20), ...others, announce('abc'), 'election', ...waiting, put(10), put(0)] as const;
+    const { ticks } = await read([...listPuts(200, 100), ...entries]);
+    const size = put(0).length;
+    expect(ticks.slice(-3)).toEqual([
+      [until - 20_000, 3, size + 4],
+      [until - 10_000, 4, size + sumBy(waiting, ({ length }) => length)],
+      [until, 1, size],
+    ]);
+  });
+
+  test('ignores the timestamp of one object that is in the future', async () => {
+    expect(await listEvents([...listPuts(100, 20), put(-3600), 'election', put(0)])).toEqual(['election 21']);
+  });
+
+  test('gives the writers of a light load exactly, up to the first sample', async () => {
+    const { writers } = await read(listPuts(200, 1, 4));
+    expect(writers.slice(-2)).toMatchObject([10, 0].map((age) => ({ at: until - age * 1000, seconds: 10 })));
+    expect(writers.filter(({ isEstimate, seconds }) => isEstimate || seconds <= 0)).toEqual([]);
+  });
+
+  test('is not used if its last write was before the window', async () => {
+    await expect(read(listPuts(100, 0), { writtenAt: until - 901_000 })).rejects.toThrow('no recent timestamps');
+    expect(await listEvents([...listPuts(200, 100), 'election'], { writtenAt: until - 100_000 })).toHaveLength(1);
   });
 
   test('counts every write, and estimates the writers of a heavy load', async () => {
