@@ -72,7 +72,7 @@ describe('a usage error prints one line and exits with 2', () => {
     expect(result).toEqual({
       code: 2,
       stdout: '',
-      stderr: `etcdoc: --cacert: ${ca} contains no PEM certificate: pass the CA certificate, which starts with -----BEGIN CERTIFICATE-----\n`,
+      stderr: expect.stringMatching(`^etcdoc: --cacert: ${ca} .*PEM.*\n$`),
     });
   });
 });

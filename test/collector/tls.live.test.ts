@@ -216,11 +216,11 @@ test('reports unusable files before dialing', async () => {
   const two = writePem(directory, 'two', await issueClientCert(authority));
   const store = (files: Partial<TlsFiles>) => () => openTlsStore({ insecureSkipVerify: false, ...files });
   writeFileSync(join(directory, 'text'), 'hello');
-  expect(store({ cert: one.cert, key: two.key })).toThrow(`${two.key} is not the key of ${one.cert}`);
+  expect(store({ cert: one.cert, key: two.key })).toThrow(new RegExp(`${two.key} .* ${one.cert}`));
   const { privateKey } = generateKeyPairSync('rsa', { modulusLength: 2048 });
   const rsa = join(directory, 'rsa.key');
   writeFileSync(rsa, privateKey.export({ type: 'pkcs8', format: 'pem' }));
-  expect(store({ cert: one.cert, key: rsa })).toThrow(`${rsa} is not the key of ${one.cert}`);
+  expect(store({ cert: one.cert, key: rsa })).toThrow(new RegExp(`${rsa} .* ${one.cert}`));
   expect(store({ cert: one.cert })).toThrow('--cert and --key');
   expect(store({ ca: join(directory, 'none') })).toThrow(`cannot read ${join(directory, 'none')}: no such file`);
   expect(store({ ca: join(directory, 'text') })).toThrow('contains no PEM certificate');

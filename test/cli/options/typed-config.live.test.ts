@@ -162,10 +162,10 @@ test.each<[string, string, unknown]>([
     { etcd: { ca_file: '/home/ann/ca', dial_timeout: '1s' }, serve: { metrics: 'false' } },
   ],
   [
-    'files beside the config file, and where one stands',
+    'files beside the config file, even if the working directory has one of that name',
     'etcd: { data_dir: d, ca_file: package.json }\nserve.webhook: { url: http://a, ca_file: ../ca, bearer-token-file: ~/t }',
     {
-      etcd: { data_dir: '/etc/e/d', ca_file: 'package.json' },
+      etcd: { data_dir: '/etc/e/d', ca_file: '/etc/e/package.json' },
       serve: { webhook: { url: 'http://a', ca_file: '/etc/ca', bearer_token_file: '/home/ann/t' } },
     },
   ],

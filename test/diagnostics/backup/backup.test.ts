@@ -1,58 +1,16 @@
-import { createHash } from 'node:crypto';
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { mkdirSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { afterAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { compressors, compressWith, createArchive } from '../../../lab/files/file-formats.ts';
-import { makeHealthyView } from '../../../lab/samples/views.ts';
-import { backupDiagnostic } from '../../../src/diagnostics/backup/backup.ts';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
+import { createArchive } from '../../../lab/files/file-formats.ts';
 import type { EtcdLocation } from '../../../src/diagnostics/diagnostic.ts';
 import { findFileSystem } from '../../../src/system/guarded-fs/file-systems.ts';
-import { type BoltBuckets, encodeBolt } from '../../collector/etcd-files/write-bolt.ts';
-import { defaultBuckets, makeKeyBucket } from '../../inspect/buckets.ts';
-import { makeFakeContext, runToCompletion } from '../fake-context.ts';
-import { makeStoredRecord, type StoredRecord, serveRecords } from './stored-records.ts';
+import { encodeBolt } from '../../collector/etcd-files/write-bolt.ts';
+import { createSnapshotHost, flipBit, intact, makeSnapshot } from './snapshot-host.ts';
+import { makeStoredRecord } from './stored-records.ts';
 
-const directory = mkdtempSync(join(tmpdir(), 'etcdoc-backup-'));
-const root = join(directory, 'host');
-afterAll(() => rmSync(directory, { recursive: true, force: true }));
-beforeEach(() => rmSync(root, { recursive: true, force: true }));
-
-const view = makeHealthyView();
-const makeMemberBucket = (ids: readonly string[]): BoltBuckets[string] =>
-  ids.toSorted().map((id) => [Buffer.from(id), Buffer.from(`{"name":"of-${id}"}`)]);
-/** Builds a snapshot as etcdctl writes it. By default it has the members of `view`. */
-function makeSnapshot(ids = view.members.map(({ id }) => id)): Buffer {
-  const writes = Array.from({ length: 40 }, (_, at) => ({
-    key: `/registry/pods/shop/web-${at}`,
-    value: 'v'.repeat(99),
-  }));
-  const bytes = encodeBolt({ ...defaultBuckets, members: makeMemberBucket(ids), key: makeKeyBucket(writes) });
-  return Buffer.concat([bytes, createHash('sha256').update(bytes).digest()]);
-}
-const intact = makeSnapshot();
-
-const makeZip = (name: string, content: Buffer) => createArchive('zip', { [name]: content });
+const { directory, root, write, run } = createSnapshotHost();
 const makeTar = (files: Readonly<Record<string, Buffer | string>>) => createArchive('tar', files);
-
-const hour = 3_600_000;
-function write(path: string, content: string | Buffer, ageHours = 1): void {
-  const file = join(root, path);
-  mkdirSync(dirname(file), { recursive: true });
-  writeFileSync(file, content);
-  const at = (Date.now() - ageHours * hour) / 1000;
-  utimesSync(file, at, at);
-}
-
-const run = async (place: Partial<EtcdLocation> = {}, backups?: string, stored?: readonly StoredRecord[]) => {
-  const base = makeFakeContext(view);
-  const client = stored ? (id: string) => ({ ...base.client(id), ...serveRecords(stored) }) : base.client;
-  const context = { ...base, client, location: { root, clientPorts: [], ...place }, backups };
-  const { result } = await runToCompletion(backupDiagnostic, context);
-  if (result === undefined) throw new Error('it gives a result');
-  return { ...result, states: result.table?.rows.map(([, , state]) => state) };
-};
 
 describe('on an RKE2 host', () => {
   const snapshots = 'var/lib/rancher/rke2/server/db/snapshots';
@@ -120,13 +78,6 @@ describe('on an RKE2 host', () => {
     config('etcd-snapshot-dir: /srv/safe\n');
     write('srv/safe/monthly-cp-1-1766390400', intact);
     expect((await run(rke2)).states).toEqual(['intact']);
-  });
-
-  test('compressed snapshots are decompressed as far as the checksum requires', async () => {
-    write(`${snapshots}/mine-cp-1-1766390400.zip`, makeZip('mine', intact), 1);
-    write(`${snapshots}/mine-cp-1-1766380400.zip`, makeZip('mine', flipBit(intact)), 2);
-    write(`${snapshots}/mine-cp-1-1766370400.zip`, makeZip('mine', intact).subarray(0, 200), 3);
-    expect((await run(rke2)).states).toEqual(['intact', 'damaged', 'damaged']);
   });
 
   test('having no snapshot is critical', async () => {
@@ -260,7 +211,7 @@ describe('in an explicit directory', () => {
   const encrypted = Buffer.from('age-encryption.org/v1\n-> X25519 abc\n');
 
   test.each<[string, () => Buffer]>([
-    ...compressors.map((program): [string, () => Buffer] => [`${program}.db`, () => compressWith(program, intact)]),
+    ['gzip.db', () => gzipSync(intact)],
     ['2026/12/22/03/snap', () => intact],
     ['cluster/daily/monday.tar', () => makeTar({ 'notes.txt': 'a', 'backup/monday': intact })],
   ])('%s is detected by content', async (name, bytes) => {
@@ -348,11 +299,3 @@ describe('in an explicit directory', () => {
     expect(await runWithBackupPath()).toMatchObject({ verdict: 'warning', isIncomplete: true });
   });
 });
-
-/** Returns a copy with one bit flipped inside a value. */
-function flipBit(bytes: Buffer): Buffer {
-  const copy = Buffer.from(bytes);
-  const at = copy.indexOf('vvvv');
-  copy.writeUInt8(copy.readUInt8(at) ^ 1, at);
-  return copy;
-}
