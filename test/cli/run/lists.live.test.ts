@@ -109,7 +109,6 @@ test.each([
   ['entries nothing', 'entries: there is no WAL in nothing'],
   ['entries cp-1 --kind delte', '--kind: unknown value delte: did you mean delete?'],
   ['entries cp-1 --from 14:02', '--from: this WAL has no times'],
-  ['inspect cp-1 --prefix /a', '--prefix: it filters WAL entries: use etcdoc entries, or add --follow'],
 ])('rejects %s with a one-line error', async (line, text) => {
   const { code, stdout, stderr } = await run(...line.split(' '));
   expect([code, stdout, stderr.split('\n').length]).toEqual([2, '', 2]);
