@@ -27,7 +27,7 @@ describe('alarms without a member, and no quota', () => {
     const { report } = await check();
     const { quotaBytes, quotaUsedRatio } = report.members[0].readings;
     for (const reading of [quotaBytes, quotaUsedRatio])
-      expect(reading).toMatchObject({ value: null, level: 'ok', reason: 'no-quota' });
+      expect(reading).toMatchObject({ value: null, level: 'ok', unknown: 'no-quota' });
     expect(report.unmeasured.map((one: { check: string }) => one.check)).not.toContain('quota-used');
   });
 

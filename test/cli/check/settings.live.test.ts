@@ -35,13 +35,13 @@ const settings: readonly {
     what: 'a quota of 0, which is the usual one',
     version: '3.4',
     options: { extraArgs: ['--quota-backend-bytes=0'] },
-    told: { quotaBytes: { value: 2 * 2 ** 30 }, peerRttP99: { reason: 'no-peers' } },
+    told: { quotaBytes: { value: 2 * 2 ** 30 }, peerRttP99: { unknown: 'no-peers' } },
   },
   {
     what: 'no quota',
     version: '3.7',
     options: { extraArgs: ['--quota-backend-bytes=-1'] },
-    told: { quotaUsedRatio: { value: null, level: 'ok', reason: 'no-quota' } },
+    told: { quotaUsedRatio: { value: null, level: 'ok', unknown: 'no-quota' } },
   },
   {
     what: 'a huge quota',

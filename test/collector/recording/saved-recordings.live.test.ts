@@ -86,7 +86,7 @@ test.each<[string, () => Buffer | string]>([
   ["jq -c '.[]'", () => JSON.stringify(values, null, 2)],
   ['jq -c . ', () => values.map((value) => JSON.stringify(value, null, 2)).join('\n')],
   ['the start of the recording is missing', () => lines.slice(5).join('\n')],
-  ['a newer etcdoc', () => text.replace('recording/v1', 'recording/v2')],
+  ['a newer etcdoc', () => text.replace(/recording\/v\d/, 'recording/v99')],
   ['line 1: startedAt: expected number', () => text.replace(/"startedAt":(\d+)/, '"startedAt":"$1"')],
   ['is in seconds', () => text.replace(/("sample":\{"at":\d+)\d{3}/, '$1')],
   ['etcdoc inspect FILE', () => '# HELP etcd_server_has_leader\netcd_server_has_leader 1\n'],
