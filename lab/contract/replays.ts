@@ -21,7 +21,7 @@ export async function probeMachineOutput(): Promise<Contract> {
     'check -o json': await listOutputFields(all, 'check', '--can-drain', 'all', '-o', 'json'),
     'top -o ndjson': await listOutputFields([...all, twoProblems], 'top', '--batch', '-o', 'ndjson'),
     'discover -o json': await probeDiscovery(),
-    'top -o csv': numberByPosition(columns.split(',')),
+    'top -o csv': sortUnique(columns.split(',')),
     'top -o line': {
       healthy: await probeStatusLine(healthy),
       'quorum lost': await probeStatusLine(locateRecording('quorum-lost-and-regained')),
