@@ -76,12 +76,12 @@ describe.each(Object.entries(distributions))('with-certs/%s', (distribution, [ca
     );
   });
 
-  test('selects the deprecated master label only where old releases need it', async () => {
+  test('selects nodes by the labels etcd and control-plane', async () => {
     const { affinity } = getDaemonSetPod(await rendered).pod;
     const keys = affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.nodeSelectorTerms.map(
       ({ matchExpressions }) => matchExpressions?.[0]?.key.split('/')[1],
     );
-    expect(keys).toEqual(['etcd', 'control-plane', ...(['rke2', 'k3s'].includes(distribution) ? [] : ['master'])]);
+    expect(keys).toEqual(['etcd', 'control-plane']);
   });
 
   test('references no CA key or directory that contains one', async () => {
