@@ -222,3 +222,15 @@ test('a disk that leaves enough margin to the election timeout passes with a not
   });
   expect(askAboutC([editMembers('abc', () => ({ flags: { electionMs: 100 } }))], cluster).answer).toBe('no');
 });
+
+test.each<[string, Record<string, number>, string[] | undefined, string, string]>([
+  ['one other runs', { a: 0, b: 99, c: 0 }, undefined, 'yes', 'proven'],
+  ['the last one is on another node', { a: 0, b: 99, c: 99 }, undefined, 'yes', 'proven'],
+  ['it has the only one', { c: 0 }, undefined, 'yes', 'not-checked'],
+  ['the only one is on another node', { a: 0 }, undefined, 'yes', 'proven'],
+  ['the only one is on an unknown host', { x: 0 }, undefined, 'yes', 'not-checked'],
+  ['the others have valid leases, but their addresses are gone', { a: 0, b: 99, c: 0 }, ['10.0.0.3'], 'no', 'refused'],
+])('the condition api-servers if %s', (_, ages, addresses, answer, status) => {
+  const drain = askAboutC([withApiServers(ages, addresses)]);
+  expect([drain.answer, drain.conditions.find(({ id }) => id === 'api-servers')?.status]).toEqual([answer, status]);
+});
