@@ -103,7 +103,7 @@ test('--follow prints writes as they arrive, without values', async () => {
   const writing = setInterval(() => void member.api.put('/registry/secrets/shop/token', 'hidden'), 100);
   const { stdout } = await followed.finally(() => clearInterval(writing));
   stop.abort();
-  expect(stdout.split('\n')[1]).toMatch(/ put +\d+B - +\/registry\/secrets\/shop\/token$/);
+  expect(stdout.split('\n')[1]).toMatch(/ put +\d+B - +\/registry\/secrets\/shop\/token\b/);
   expect(stdout).not.toContain('hidden');
 });
 

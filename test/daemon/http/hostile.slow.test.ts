@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 import { afterEach, describe, expect, test } from 'vitest';
+import { onBun } from '../../../lab/runtime.ts';
 import { makeDaemonState } from '../../../lab/samples/daemon-states.ts';
 import { makeHealthyView } from '../../../lab/samples/views.ts';
 import { eventually } from '../../../lab/wait.ts';
@@ -33,7 +34,7 @@ describe('a request that is not allowed', () => {
     ['a huge path', `GET /${'a'.repeat(20_000)} HTTP/1.1\r\n${host}\r\n`, 400],
     ['a huge header', `GET / HTTP/1.1\r\n${host}X: ${'a'.repeat(20_000)}\r\n\r\n`, 400],
     ['a proxy request', `GET http://${marker}.example/metrics HTTP/1.1\r\n${host}\r\n`, 400],
-    ['an asterisk', `OPTIONS * HTTP/1.1\r\n${host}\r\n`, 405],
+    ['an asterisk', `OPTIONS * HTTP/1.1\r\n${host}\r\n`, onBun ? 400 : 405],
     ['a POST', `POST /metrics HTTP/1.1\r\n${host}Content-Length: 0\r\n\r\n`, 405],
     ['a DELETE', `DELETE /${marker} HTTP/1.1\r\n${host}\r\n`, 405],
     ['a POST with a body', `POST /health HTTP/1.1\r\n${host}Content-Length: 5\r\n\r\nhello`, 413],

@@ -65,7 +65,8 @@ test('closing ends idle connections', async () => {
     await holdConnection(port, 'GET /livez HTTP/1.1\r\nHost: x\r\n\r\n'),
     await holdConnection(port),
   ];
-  await eventually(() => idle.received().endsWith('ok\n'));
+  // Bun accepts a silent connection only after a second.
+  await eventually(() => idle.received().endsWith('ok\n') && listener.traffic.openConnections === 2);
   await listener.close(200);
   await eventually(() => idle.closed && silent.closed, { label: 'both are closed' });
   const again = await openListener({ listen: { host: '127.0.0.1', port }, version: '1' }, makeDaemonState(), {
@@ -231,8 +232,8 @@ describe('TLS', () => {
       tls,
       limits: { headersMs: 200 },
     });
-    await Promise.all(Array.from({ length: 5 }, () => holdConnection(port, '\x16\x03\x01')));
-    await eventually(() => traffic.openConnections === 0, { label: 'stalled handshakes end' });
+    const sockets = await Promise.all(Array.from({ length: 5 }, () => holdConnection(port, '\x16\x03\x01')));
+    await eventually(() => sockets.every(({ closed }) => closed), { label: 'stalled handshakes end' });
     expect(traffic.rejections.get('tls')).toBe(5);
   });
 
