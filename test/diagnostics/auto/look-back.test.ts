@@ -108,6 +108,15 @@ describe('the log', () => {
     expect([events.length, events[0]?.at, from]).toEqual([2000, now - 575_000, now - 575_249]);
   });
 
+  test('in a default place is not used without a line that names its member', async () => {
+    const root = makeTempDirectory({});
+    const directory = join(root, 'var/log/pods/kube-system_etcd-cp-1_1/etcd');
+    mkdirSync(directory, { recursive: true });
+    writeFileSync(join(directory, '0.log'), toLine(50, 'peer became active', peer));
+    const owner = { location: { root, clientPorts: [] }, memberId: 'abc' };
+    await expect(readLogPast(owner, now, { budgetMs: Infinity, signal })).rejects.toThrow("another server's");
+  });
+
   test('is not used if it has no timestamps', async () => {
     await expect(read('starting\n')).rejects.toThrow('no log was found');
   });

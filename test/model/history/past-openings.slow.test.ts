@@ -2,41 +2,10 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
-import { derivePast, type Past } from '../../../src/model/history/past/past.ts';
-import { findMemberLabel } from '../../../src/model/sample/raft-status.ts';
-import type { ClusterSample } from '../../../src/model/sample/sample.ts';
+import { derivePast } from '../../../src/model/history/past/past.ts';
+import { formatPast } from './past-facts.ts';
 
 // The oracle compares these openings with the injected faults, within ten seconds. This file shows any smaller change.
-
-/** Times are in seconds before the first sample. */
-function formatPast(
-  { until, episodes, elections, electionsFrom, outages, notes, leaders }: Past,
-  sample: ClusterSample,
-) {
-  const age = (at: number | undefined) => (at === undefined ? '?' : ((until - at) / 1000).toFixed(1));
-  const name = (id: string | undefined) => (id === undefined ? '?' : findMemberLabel(sample, id));
-  const flags = (item: object) => Object.entries(item).flatMap(([key, value]) => (value === true ? key : []));
-  return [
-    ...[...episodes].flatMap(([id, list]) =>
-      list.map((one) => [
-        name(id),
-        one.kind,
-        `${age(one.lastSeenAt)}..${age(one.end?.at)}`,
-        one.outcome,
-        ...one.restarts.map(({ at }) => age(at)),
-        ...flags(one),
-      ]),
-    ),
-    ...elections.map((one) => ['election', age(one.at), `${name(one.fromId)}>${name(one.toId)}`, ...flags(one)]),
-    ...outages.map((one) => ['outage', `${age(one.from)}..${age(one.to)}`, one.reason, ...flags(one)]),
-    ...notes.map(({ kind, memberId, at }) => [name(memberId), kind, age(at)]),
-    [
-      'leaders since',
-      age(electionsFrom),
-      ...leaders.map(({ value }) => (value.state === 'leader' ? value.name || '?' : 'none')),
-    ],
-  ].map((words) => `  ${words.join(' ')}`);
-}
 
 test('the past of real openings, from the log, the WAL and both', async () => {
   const fixtures = join(import.meta.dirname, '../../fixtures');

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { replayOpening } from '../../../lab/oracle/late-opening.ts';
-import { makePage, makeWrites, type Page, startTimeMs, toMemberId } from '../../../lab/samples/samples.ts';
+import { makePage, makeWrites, type Page } from '../../../lab/samples/samples.ts';
 import { createNotifier } from '../../../src/model/alerts/notifier.ts';
 import { createMonitor, screenOptions } from '../../../src/model/monitor.ts';
-import type { LogEvent, PastSample, WalEvent, WalTick } from '../../../src/model/sample/past-sample.ts';
+import type { PastSample } from '../../../src/model/sample/past-sample.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { assessCluster } from '../../../src/model/summary/verdict.ts';
@@ -12,33 +12,7 @@ import { createPeriod } from '../../../src/model/timeline/period/period.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import { summarizePeriod } from '../../../src/report/period/summary.ts';
 import { type MemberPlans, simulateSamples } from '../causes/views.ts';
-
-const ago = (seconds: number) => startTimeMs - seconds * 1000;
-const [a, b, c] = ['a', 'b', 'c'].map(toMemberId);
-const term = 9;
-
-const logged = (...events: (readonly [number, LogEvent['kind'], (string | undefined)?, number?])[]): PastSample => ({
-  memberId: c,
-  log: {
-    from: ago(900),
-    events: events.map(([age, kind, memberId, term]) => ({ at: ago(age), kind, memberId, term })),
-  },
-});
-
-/** Five writes per second for 15 minutes, except between the two ages of a pause. */
-function written(pause: readonly [number, number], ...events: (Omit<WalEvent, 'at'> & { age: number })[]): PastSample {
-  const ages = Array.from({ length: 900 }, (_, index) => 900 - index).filter(
-    (age) => age >= pause[0] || age <= pause[1],
-  );
-  const ticks = ages.map((age): WalTick => [ago(age), 5, 3000]);
-  const writers = [
-    { ...makeWrites([{ resource: 'leases', writer: 'kubelet', puts: 50 }], { seconds: 10 }), at: ago(0) },
-  ];
-  return {
-    memberId: c,
-    wal: { ticks, writers, events: events.map(({ age, ...event }) => ({ ...event, at: ago(age) })) },
-  };
-}
+import { a, ago, b, c, logged, term, written } from './past-facts.ts';
 
 /** The facts arrive with the second sample. */
 const addPast = (samples: readonly ClusterSample[], past: PastSample) =>
