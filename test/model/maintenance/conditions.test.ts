@@ -234,3 +234,12 @@ test.each<[string, Record<string, number>, string[] | undefined, string, string]
   const drain = askAboutC([withApiServers(ages, addresses)]);
   expect([drain.answer, drain.conditions.find(({ id }) => id === 'api-servers')?.status]).toEqual([answer, status]);
 });
+
+test.each([
+  ['no working etcd has used', { isWorking: false }],
+  ['changed after the start', { changedFiles: ['/etc/etcd.yaml'] }],
+  ['have a second manifest beside them', { strayManifests: ['/etc/etcd.yaml.bak'] }],
+])('files that %s are not proven', (_, changes) => {
+  expect(listProven([])).toContain('files');
+  expect(listProven([editHost({ inspection: { ...inspection, ...changes } })])).not.toContain('files');
+});
