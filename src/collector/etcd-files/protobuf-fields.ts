@@ -45,7 +45,7 @@ export function readNumberField(message: Uint8Array, field: number): number | un
   return found;
 }
 
-/** Reads an ID, which does not fit a number. Returns 0 if the field is missing. */
+/** Reads a 64-bit field, such as an ID. Returns 0 if the field is missing. */
 export function readUint64Field(message: Uint8Array, field: number): bigint {
   const reader = new BinaryReader(message);
   let found = 0n;

@@ -15,7 +15,7 @@ type OpenConnection = {
  * be a probe. The server's own `maxConnections` would reject the new one.
  */
 export function limitConnections(server: Server, limits: ListenerLimits, traffic: TrafficCounter) {
-  /** The key is the client's address and port, because a TLS request has another socket than its connection. */
+  /** The key is the client's address and port, because a TLS request and its connection have different sockets. */
   const open = new Map<string, OpenConnection>();
   const toKey = ({ remoteAddress, remotePort }: Socket) => `${remoteAddress} ${remotePort}`;
 

@@ -228,8 +228,8 @@ const lagIntervalMs = 5000;
 const maxLagSamples = 24;
 
 /**
- * Uses the names of the Prometheus client's default metrics, but not their implementation, whose counters start at creation,
- * whose start time is rounded, and whose event loop lag is reset by every scrape.
+ * Uses the names of the Prometheus client's default metrics, but not their implementation, whose counters start at
+ * creation, whose start time is rounded, and whose event loop lag is reset by every scrape.
  */
 export function watchProcess() {
   const startedAtSeconds = Date.now() / 1000 - process.uptime();

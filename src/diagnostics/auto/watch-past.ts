@@ -8,7 +8,7 @@ import type { LogOwner } from '../look-back/read-log-past.ts';
 import { type FindServers, type LocalServer, pickOwnServer } from './local-servers.ts';
 import type { Watcher } from './watcher.ts';
 
-/** The CPU time that the search of a large log can take from the first polls. */
+/** Limits how long the search of a large log can delay the first polls. */
 const logBudgetMs = 250;
 
 /** The result waits this long for a port-forward to open, because the member's metrics have its start time. */

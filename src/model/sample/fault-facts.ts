@@ -56,7 +56,7 @@ export const faultFields = {
   'unit-not-loaded': ['unit', 'state'],
   'unit-masked': ['unit', 'state'],
   'unit-not-enabled': ['unit', 'state'],
-  /** A fault that comes with its own wording. */
+  /** A fault that is stored as text instead of facts. */
   worded: ['text', 'brief', 'remedy'],
 } as const satisfies Readonly<Record<string, readonly string[]>>;
 

@@ -59,7 +59,7 @@ export type LoggedRun = {
 /** `findLoggedAdvice` returns the wording. */
 export type LoggedAdvice = {
   readonly adviceId?: string | undefined;
-  /** Wording that the sample brings with it. It is used only without a known id. */
+  /** The stored wording, which is used only if the id is unknown. */
   readonly advice?: string | undefined;
 };
 

@@ -207,7 +207,7 @@ export type MemberSample = {
   /** A newer linearizable read has had no response for a second. */
   readonly isReadOverdue?: boolean | undefined;
   readonly ownReads?: OwnReads | undefined;
-  /** It is the leader, or the leader has just heard from it. A source that sends no read can give this instead. */
+  /** The member is the leader, or the leader has just heard from it. This replaces a read if the source sends none. */
   readonly isHeard?: boolean | undefined;
   /** Measured only after a late response, and only on the host of another member. */
   readonly tcp?: TcpSample | undefined;

@@ -49,7 +49,7 @@ export async function* streamGrpc<Input extends DescMessage, Output extends Desc
     yield* (await transport.stream(method, AbortSignal.any([signal, ended.signal]), undefined, headers, send()))
       .message;
   } finally {
-    // The server would otherwise go on sending to a caller that has left the loop.
+    // The server would otherwise keep sending to a caller that has left the loop.
     ended.abort();
   }
 }

@@ -78,7 +78,7 @@ export const awaitsWitness = ({ state }: WithState): boolean => state.kind === '
 export const toRunningState = (issues: readonly MemberIssue[]): CurrentMemberState =>
   issues.length === 0 ? { kind: 'up' } : { kind: 'degraded', issues };
 
-/** Adds or removes an issue of a member that runs. Any other state is worse than an issue, and stays. */
+/** Adds or removes an issue of a running member. Other states are worse than any issue, so they are unchanged. */
 export function setIssue(state: MemberState, issue: MemberIssue, isPresent: boolean): MemberState {
   if (state.kind !== 'up' && state.kind !== 'degraded') return state;
   return toRunningState(memberIssues.filter((one) => (one === issue ? isPresent : hasIssue({ state }, one))));
