@@ -66,7 +66,7 @@ export function listMissingPanes(screen: string): string[] {
   const head = lines[3 + shift] ?? '';
   const found = {
     table: /^ {2}(MEMBER|\+\d+) /.test(head),
-    sparklines: /FSYNC p99.*COMMIT p99/.test(head),
+    sparklines: /FSYNC.* p99 .*COMMIT.* p99/.test(head),
     counter: /leader changes \(\S+\): (\d+|-)$/.test(lines[1 + shift] ?? ''),
     alerts: lines.slice(4 + shift).some((line) => line.startsWith('Alerts: ')),
   };

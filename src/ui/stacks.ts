@@ -2,6 +2,7 @@ import type { AnyChart } from '../model/view/cause.ts';
 import { clamp, sumBy } from '../util/math.ts';
 import { minChartRows, minRowsForReads } from './charts/chart.tsx';
 import type { PlacedChart } from './charts/charts.ts';
+import { minHeatmapRows } from './charts/heatmap.tsx';
 import type { PaneId, UiState } from './state.ts';
 
 /** What the panes below the alerts need. */
@@ -137,9 +138,12 @@ function requestCharts(charts: readonly PlacedChart[], members: number, rows: nu
   const strips = ({ pane }: PlacedChart, height: number): RowRequest => [pane, 1 + height * members];
   const requestUsual = (placed: PlacedChart): RowRequest =>
     isSingle(placed) ? [placed.pane, minChartRows, minChartRows + 1] : strips(placed, 2);
+  const isDisk = ({ chart }: PlacedChart) => chart === 'fsync' || chart === 'commit';
+  const requestHeatmap = (placed: PlacedChart) => strips(placed, minHeatmapRows.pane);
   const findCharts = (chart: AnyChart) => charts.filter((placed) => placed.chart === chart);
   const requestGrowth = (placed: PlacedChart): RowRequest[] => {
-    if (!isSingle(placed)) return (density === 'wide' ? [3, 4, 6, 8] : [3, 4]).map((height) => strips(placed, height));
+    const heights = density === 'wide' || isDisk(placed) ? [3, 4, 5, 6, 8] : [3, 4];
+    if (!isSingle(placed)) return heights.map((height) => strips(placed, height));
     const maxRows = placed.chart === 'load' ? 19 : 9;
     return [[placed.pane, minChartRows, density === 'wide' ? rows : maxRows]];
   };
@@ -149,7 +153,9 @@ function requestCharts(charts: readonly PlacedChart[], members: number, rows: nu
       .flatMap((placed) => [...(isSingle(placed) ? [] : [strips(placed, 1)]), requestUsual(placed)]),
     others: [
       ...[...findCharts('fsync'), ...findCharts('load')].map(requestUsual),
+      ...charts.slice(0, 1).filter(isDisk).map(requestHeatmap),
       ...findCharts('load').map(({ pane }): RowRequest => [pane, minRowsForReads]),
+      ...findCharts('fsync').map(requestHeatmap),
       ...charts.filter(({ chart }) => !usualCharts.includes(chart)).map(requestUsual),
       ...findCharts('load').map(({ pane }): RowRequest => [pane, minRowsForReads, minRowsForReads + 3]),
       ...findCharts('commit').map(requestUsual),

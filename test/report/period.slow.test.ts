@@ -48,7 +48,8 @@ describe('reports for real clusters', () => {
 
   test('the page has charts with the steps, and loads no external resources', async () => {
     const page = renderPeriodReport(await readPeriod('kubernetes/node-maintenance'), 'html', 'a test');
-    expect(page.match(/<figure>/g)).toHaveLength(5);
+    expect(page.match(/<figure>/g)).toHaveLength(9);
+    expect(page.match(/<b>WAL fsync of [^<]+, in ms<\/b>/g)).toHaveLength(3);
     for (const style of ['cordon', 'planned'])
       expect(page.match(new RegExp(`class="${style}" x="[\\d.]+%`, 'g'))).toHaveLength(2);
     expect(page).not.toMatch(/<script|<link|src=|href=|@import|url\((?!#)|NaN|undefined/);

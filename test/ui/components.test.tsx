@@ -4,9 +4,9 @@ import { makeFakeHost } from '../../lab/samples/screen-host.ts';
 import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
+import { HeatmapRows } from '../../src/ui/charts/heatmap.tsx';
 import { Plot } from '../../src/ui/charts/line-chart.tsx';
 import { RatePlot } from '../../src/ui/charts/rate-chart.tsx';
-import { Strips } from '../../src/ui/charts/strip-chart.tsx';
 import { TimeAxis } from '../../src/ui/charts/time-axis.tsx';
 import { Dashboard } from '../../src/ui/dashboard.tsx';
 import { buildFrame } from '../../src/ui/frame.ts';
@@ -19,7 +19,7 @@ import { Footer } from '../../src/ui/panes/footer.tsx';
 import { initialState, type UiState } from '../../src/ui/state.ts';
 import { colorDisplay } from './render.ts';
 
-const panes = { Header, Members, Alerts, Strips, RatePlot, Plot, Cluster, TimeAxis, Events, Footer };
+const panes = { Header, Members, Alerts, HeatmapRows, RatePlot, Plot, Cluster, TimeAxis, Events, Footer };
 
 const samples: ClusterSample[] = [];
 for await (const sample of readSamples('test/fixtures/recordings/healthy-3.ndjson.gz')) samples.push(sample);
@@ -35,7 +35,7 @@ function mount() {
   for (const sample of samples.slice(0, -4)) monitor.push(sample);
   const { host } = makeFakeHost(monitor, { now: () => monitor.latest?.at ?? 0 });
   const tree = (state: Partial<UiState>) => (
-    <Dashboard frame={buildFrame(host, { ...initialState, ...state }, colorDisplay, 100, 40)} />
+    <Dashboard frame={buildFrame(host, { ...initialState, ...state }, colorDisplay, 100, 46)} />
   );
   const { rerender, unmount } = render(tree({}));
   onTestFinished(unmount);
@@ -59,6 +59,6 @@ test('a quiet sample renders the charts only when a bucket closes, and never the
   const next = mount();
   const frames = samples.slice(-4).map((sample) => next({}, sample));
   const count = (name: string) => frames.filter((rendered) => rendered.includes(name)).length;
-  expect(['Header', 'Strips', 'Alerts', 'Events', 'Footer', 'TimeAxis'].map(count)).toEqual([4, 1, 0, 0, 0, 0]);
+  expect(['Header', 'HeatmapRows', 'Alerts', 'Events', 'Footer', 'TimeAxis'].map(count)).toEqual([4, 1, 0, 0, 0, 0]);
   expect(['RatePlot', 'Plot'].map(count)).toEqual([1, 1]);
 });

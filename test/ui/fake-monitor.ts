@@ -3,6 +3,15 @@ import type { Trend, TrendRequest } from '../../src/model/metrics/trends.ts';
 import type { Monitor } from '../../src/model/monitor.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
 
+const diskBounds = [...Array.from({ length: 14 }, (_, index) => 0.001 * 2 ** index), Number.POSITIVE_INFINITY];
+
+/** Returns a histogram with etcd's disk buckets, in which every operation takes `seconds`. */
+export function toHistogram(seconds: number | undefined) {
+  if (seconds === undefined) return undefined;
+  const bucket = diskBounds.findIndex((bound) => seconds <= bound);
+  return { bounds: diskBounds, counts: diskBounds.map((_, index) => (index === bucket ? 100 : 0)) };
+}
+
 /** Returns a deterministic trend that varies between 70% and 100% of the member's reading. */
 function makeWavyTrend(view: ClusterView | undefined): (request: TrendRequest) => Trend {
   return ({ metric, memberId, columns, secondsPerColumn }) => {
@@ -13,6 +22,8 @@ function makeWavyTrend(view: ClusterView | undefined): (request: TrendRequest) =
     return {
       startAt: viewTimeMs - columns * secondsPerColumn * 1000,
       values,
+      means: values,
+      histograms: values.map(toHistogram),
       failed: values.map((value) => value === undefined),
     };
   };

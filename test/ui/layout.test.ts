@@ -89,7 +89,7 @@ function sketch(columns: number, rows: number, needs: LayoutNeeds, state: Partia
 
 describe('space', () => {
   test.each([
-    [120, 40, healthy, 'load fsync database | cluster writers events'],
+    [120, 40, healthy, 'load fsync | cluster writers events'],
     [200, 50, healthy, 'load fsync | cluster writers events database commit'],
     [120, 40, { ...healthy, members: 5 }, 'load fsync | cluster writers events'],
     [

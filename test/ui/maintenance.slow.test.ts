@@ -36,7 +36,7 @@ test('shows WAIT at every size, and both sparklines whenever the table is visibl
     for (const rows of [1, 5, 9, 12, 24, 50]) {
       const text = renderScreenText(rebooting(columns, rows));
       expect(text).toContain('WAIT');
-      if (columns >= 56 && rows >= 9) expect(text).toMatch(/STEP .* FSYNC p99.* COMMIT p99/);
+      if (columns >= 56 && rows >= 9) expect(text).toMatch(/STEP .* FSYNC.* p99 .*COMMIT.* p99/);
     }
 });
 

@@ -35,17 +35,21 @@ export type Reading = {
   /** For quantiles: the number of observations in the window, and the bucket (low, high] of the quantile. */
   readonly observations?: number | undefined;
   readonly bucket?: readonly [number, number] | undefined;
+  /** For quantiles: the observations in the window, per bucket. */
+  readonly buckets?: { readonly bounds: readonly number[]; readonly counts: readonly number[] } | undefined;
   /** For an unconfirmed quantile: how many observations are above the threshold, and how many a warning needs. */
   readonly slow?: { readonly count: number; readonly needed: number; readonly isExact: boolean } | undefined;
   /** For a latency above its default threshold: the member's usual value. */
   readonly usual?: number | undefined;
-  /** For a disk that is not slow: the p99 to display, which rests on more operations than the window has. */
-  readonly steady?: number | undefined;
+  /** For a disk that has not changed: the same measurement over a longer period, which is the one to display. */
+  readonly steady?: Reading | undefined;
   /** For a slow disk: its median now, and its usual one. */
   readonly median?: { readonly value: number; readonly usual: number } | undefined;
   /** The time actually covered, which is less than the window while the history is short. */
   readonly windowSeconds?: number | undefined;
 };
 
-/** The value for people to read. Programs get `value`. */
-export const getShownValue = ({ steady, value }: Reading): number | undefined => steady ?? value;
+/** The measurement for people to read. Programs get `value`. */
+export const getShownReading = (reading: Reading): Reading => reading.steady ?? reading;
+
+export const getShownValue = (reading: Reading): number | undefined => getShownReading(reading).value;

@@ -1,50 +1,8 @@
 import { sum, sumBy } from '../../util/math.ts';
-import { getScrapeTime, hasRestartedBetween } from '../history/episodes/process-start.ts';
-import { type BucketIncrease, computeBucketIncrease, type PagePair } from '../history/increase.ts';
 import { hasResponded } from '../sample/access.ts';
 import type { ClusterSample } from '../sample/sample.ts';
 import { sumSeries } from '../sample/series-index.ts';
 import { roundTripFamily } from './first-round-trip.ts';
-import { addBuckets } from './quantile.ts';
-
-/** The observations of a member's histogram over a window, and how many seconds of it the pages cover. */
-export type HistogramWindow = { readonly buckets: BucketIncrease; readonly seconds: number };
-
-/** The window ends at sample `end`. Returns undefined without two pages to compare. */
-export function readHistogramWindow(
-  samples: { readonly oldest: number; sampleAt(number: number): ClusterSample | undefined },
-  memberId: string,
-  family: string,
-  windowSeconds: number,
-  end: number,
-): HistogramWindow | undefined {
-  const getPage = (index: number) => {
-    const sample = samples.sampleAt(index);
-    const page = sample?.members.find(({ id }) => id === memberId)?.metrics;
-    return sample && page && { page, at: getScrapeTime(sample, page) };
-  };
-  const last = getPage(end);
-  if (!last) return undefined;
-  let buckets: BucketIncrease | undefined;
-  let to = last;
-  for (let index = end - 1; index >= Math.max(0, samples.oldest); index--) {
-    const from = getPage(index);
-    // A relayed page appears in several samples.
-    if (!from || (from.page.relay && from.page.mono === to.page.mono)) continue;
-    // The window gets half a second of slack for poll jitter.
-    const seconds = (last.page.mono - from.page.mono) / 1000;
-    const isOnlyPair = last.page.relay !== undefined && to === last;
-    if ((seconds > windowSeconds + 0.5 && !isOnlyPair) || from.page.mono >= to.page.mono) break;
-    const restarted = hasRestartedBetween(from.page.set, to.page.set, from.at);
-    const pair: PagePair = { from: from.page.set, to: to.page.set, restarted };
-    const increase = computeBucketIncrease(pair, family);
-    const total = increase && buckets ? addBuckets(buckets, increase) : increase;
-    if (!total) break;
-    buckets = total;
-    to = from;
-  }
-  return buckets && { buckets, seconds: (last.page.mono - to.page.mono) / 1000 };
-}
 
 /** In seconds; `deviation` is the standard deviation. */
 type Spread = { readonly min: number; readonly max: number; readonly deviation: number };

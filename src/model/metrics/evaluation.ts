@@ -10,8 +10,7 @@ import type { QueryOfKind, QueryWindow } from './query.ts';
 
 /** The result of a query: a reading without its level, plus the data from which the level is derived. */
 export type Evaluation = Omit<Reading, 'level'> & {
-  /** For quantiles: the observations in the window, and their sum. */
-  readonly buckets?: BucketIncrease | undefined;
+  /** For quantiles: the sum of the observations. */
   readonly sum?: number | undefined;
   /** For rates and ratios: how many events were counted in the window. */
   readonly events?: number | undefined;

@@ -52,8 +52,8 @@ export function withLevel(evaluation: Evaluation, levels: Levels | undefined): R
 }
 
 function toReading(evaluation: Evaluation, level: Level, unknown?: UnknownValue): Reading {
-  const { value, observations, bucket, windowSeconds } = evaluation;
-  return { value, observations, bucket, windowSeconds, unknown, level };
+  const { value, observations, bucket, buckets, windowSeconds } = evaluation;
+  return { value, observations, bucket, buckets, windowSeconds, unknown, level };
 }
 
 /** A breach needs this many slow observations, or half of all observations and at least `minSlowIfSparse`. */

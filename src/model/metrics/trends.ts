@@ -16,7 +16,8 @@ export type Trend = {
   readonly values: readonly (number | undefined)[];
   /** For each column, whether a poll of the member failed in it (drawn as x). */
   readonly failed: readonly boolean[];
-  /** For a quantile: the histogram of each column. */
+  /** For a quantile: the mean and the histogram of each column. */
+  readonly means?: readonly (number | undefined)[] | undefined;
   readonly histograms?: readonly (BucketIncrease | undefined)[] | undefined;
 };
 
@@ -31,7 +32,7 @@ export type TrendRequest = {
   readonly isClosed?: boolean | undefined;
 };
 
-type Column = Pick<Evaluation, 'value' | 'buckets'> & { readonly failed: boolean };
+type Column = Pick<Evaluation, 'value' | 'buckets'> & { readonly mean?: number | undefined; readonly failed: boolean };
 
 /** A column that can no longer change, with the number of its first sample. */
 type FinalColumn = Column & { readonly start: number };
@@ -79,7 +80,10 @@ export function createTrends(customMetrics?: CustomMetrics) {
       startAt,
       values: computed.map(({ value }) => value),
       failed: computed.map(({ failed }) => failed),
-      ...(query.kind === 'quantile' && { histograms: computed.map(({ buckets }) => buckets) }),
+      ...(query.kind === 'quantile' && {
+        means: computed.map(({ mean }) => mean),
+        histograms: computed.map(({ buckets }) => buckets),
+      }),
     };
     if (request.isClosed) cache.closed = trend;
     return trend;
@@ -105,9 +109,9 @@ function computeColumns(
     if (column === undefined) {
       const moments = listMoments(index * width, end, moment);
       const start = moments[0]?.sampleNumber ?? end + 1;
-      const { value, buckets, failed } = computeColumn(query, { memberId, moments, windowSeconds });
+      const { value, ...rest } = computeColumn(query, { memberId, moments, windowSeconds });
       const span = { from: index * width, to: (index + 1) * width };
-      column = { value: value ?? clock?.measureRates(span)?.writes, buckets, failed, start };
+      column = { ...rest, value: value ?? clock?.measureRates(span)?.writes, start };
       if (index < current) cache.set(index, column);
     }
     computed.push(column);
@@ -135,8 +139,8 @@ function computeColumn(query: MetricQuery, span: ColumnSpan): Column {
     return (member.statusError !== undefined && moment.sample.clusterId !== undefined) || !hasResponded(member);
   });
   if (!isWindowed(query)) return { value: evaluateMax(query, span), failed };
-  const { value = evaluateByStatus(query, span), buckets } = evaluateColumn(query, span) ?? {};
-  return { value, buckets, failed };
+  const { value = evaluateByStatus(query, span), buckets, sum, observations } = evaluateColumn(query, span) ?? {};
+  return { value, buckets, mean: sum !== undefined && observations ? sum / observations : undefined, failed };
 }
 
 /** Evaluates a counter or histogram from the last page before the column (or its first page) to its last page. */

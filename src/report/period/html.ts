@@ -1,12 +1,18 @@
 import type { NodeMaintenance } from '../../model/history/node-maintenance.ts';
 import { type MetricId, metricRegistry } from '../../model/metrics/registry.ts';
-import { chartMetrics, periodStateValues, toMemberSeriesKey } from '../../model/timeline/period/member-period.ts';
+import {
+  chartMetrics,
+  heatmapMetrics,
+  periodStateValues,
+  toMemberSeriesKey,
+} from '../../model/timeline/period/member-period.ts';
 import { colorKey, colorOrder, type Period, type PeriodColumn } from '../../model/timeline/period/period.ts';
 import { formatValue, type Unit } from '../../util/format.ts';
 import { capitalize } from '../../util/strings.ts';
 import { baseStylesheet, renderBadge, renderDocument, renderHtmlTable } from '../html/document.ts';
 import { html, type Markup } from '../html/markup.ts';
 import { renderAxisLabel, renderFigure, renderLegendItem, renderTimeBar, scaleTime } from './figure.ts';
+import { renderHeatmaps } from './heatmap.ts';
 import type { PeriodContent, PeriodSection, SectionRow } from './sections.ts';
 
 export function renderPeriodHtml(content: PeriodContent, period: Period): string {
@@ -121,11 +127,13 @@ function toSegments({ columns }: Period, pickStyle: (column: PeriodColumn) => Ba
   return segments;
 }
 
-/** Renders one chart per measured metric, with one line per member. */
+/** Renders one chart per measured metric, with one line or heatmap per member. */
 const renderMetricCharts = (period: Period): Markup[] =>
   chartMetrics
     .filter((metric) => period.members.some(({ worst }) => worst.has(metric)))
-    .map((metric) => renderChart(period, metric));
+    .flatMap((metric) =>
+      heatmapMetrics.includes(metric) ? renderHeatmaps(period, metric) : renderChart(period, metric),
+    );
 
 const chartHeight = 70;
 
@@ -197,6 +205,11 @@ rect { fill: var(--state) }
 .cordon { fill: #5fafff }
 .shade { fill: #5fafff; opacity: .15 }
 .gap { fill: url(#gap) }
+.heat { fill: #2f86d6 }
+.heat0 { opacity: .2 }
+.heat1 { opacity: .35 }
+.heat2 { opacity: .55 }
+.heat3 { opacity: .78 }
 .line { fill: none; stroke-width: 1.5; stroke-linejoin: round; stroke-linecap: round; vector-effect: non-scaling-stroke }
 .line0 { stroke: #2f86d6 }
 .line1 { stroke: #b865c9; stroke-dasharray: 6 3 }

@@ -1,10 +1,8 @@
 import { listMetricChecks } from '../../model/checks/custom-thresholds.ts';
 import { isBreached } from '../../model/core/severity.ts';
-import type { BucketIncrease } from '../../model/history/increase.ts';
-import { type AnyMetricId, getReading, isInRegistry } from '../../model/metrics/custom-metrics.ts';
-import { hasSpike } from '../../model/metrics/latency/estimate.ts';
-import { compareWithUsual } from '../../model/metrics/latency/read-latency.ts';
-import type { Tally } from '../../model/metrics/latency/tally.ts';
+import { type AnyMetricId, getMetric, getReading, isInRegistry } from '../../model/metrics/custom-metrics.ts';
+import type { Histograms } from '../../model/metrics/heatmap.ts';
+import { usualFactor } from '../../model/metrics/latency/allowance.ts';
 import type { Levels } from '../../model/metrics/registry/entry.ts';
 import { metricRegistry } from '../../model/metrics/registry.ts';
 import { findBreachedLevel, getMetricLevels, hasThresholds } from '../../model/metrics/thresholds.ts';
@@ -12,14 +10,16 @@ import type { TrendRequest } from '../../model/metrics/trends.ts';
 import { isRebooting } from '../../model/view/nodes/reboots.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import type { Unit } from '../../util/format.ts';
+import { median } from '../../util/math.ts';
 import type { Display, PaneContext, Span, Tone } from '../pane.ts';
 import { type ChartColumn, drawColumns } from './columns.ts';
 import { countBuckets, type TimeScale } from './time-scale.ts';
 import {
   type BucketValues,
-  findHighest,
+  fitMeanScale,
   fitStripScale,
   getHeight,
+  listFinite,
   stepsPerRow,
   type ValueScale,
 } from './value-scales.ts';
@@ -29,10 +29,9 @@ export type Bars = {
   readonly values: BucketValues;
   readonly failed: readonly boolean[];
   readonly tones: readonly Tone[];
-  /** The highest measured value. Its bar is lower if chance explains it. */
-  readonly peak: number | undefined;
-  /** The thresholds. For a modest disk, `warning` is its usual p99. */
   readonly levels: Levels;
+  /** Set for a disk. Its `values` are then the means of these histograms, which also resolve the lowest bucket. */
+  readonly histograms?: Histograms | undefined;
 };
 
 type Breach = { readonly since: number; readonly until: number; readonly isCritical: boolean };
@@ -41,69 +40,62 @@ export type BarSource = Omit<TrendRequest, 'columns' | 'secondsPerColumn'>;
 
 export const failedGlyph = 'x';
 
+export const isDiskLatency = (view: ClusterView, metric: AnyMetricId): boolean =>
+  getMetric(view, metric).latency === 'disk';
+
 export function selectBars(context: PaneContext, member: MemberView, source: BarSource, time: TimeScale): Bars {
   const { view } = context;
   const trend = context.trend({ ...source, columns: countBuckets(time), secondsPerColumn: time.bucketSeconds });
   const levels = getMetricLevels(view, source.metric) ?? {};
-  const usual = findUsualLevel(view, member, source.metric);
+  const isDisk = isDiskLatency(view, source.metric);
+  const usualMean = findUsualMean(view, member, source.metric);
   const breaches = listBreaches(view, member, source, time);
   const downSince = findDownSince(view, member);
-  const bars = trend.values.map((value, bucket): Bar => {
+  // A bar has an alert's color only if it is over the threshold and the alert fired, so colors agree with the badge.
+  const tones = trend.values.map((value, bucket): Tone => {
     const to = trend.startAt + (bucket + 1) * time.bucketSeconds * 1000;
-    if (trend.failed[bucket]) return { value, tone: to > downSince ? 'critical' : 'dim' };
+    if (trend.failed[bucket]) return to > downSince ? 'critical' : 'dim';
+    const severity = findBreachedLevel(value ?? 0, levels)?.severity;
+    if (severity === undefined) return hasThresholds(levels) ? 'normal' : 'series';
     const breach = breaches.find(({ since, until }) => since < to && until >= to - time.bucketSeconds * 1000);
-    return judgeBar({ value, histogram: trend.histograms?.[bucket], breach }, levels, usual);
+    // The p99 of one bar is its slowest operation, which is over the threshold on most disks.
+    if (isDisk && (breach === undefined || (trend.means?.[bucket] ?? 0) < usualMean)) return 'normal';
+    if (breach === undefined) return 'spike';
+    return breach.isCritical ? severity : 'warning';
   });
-  return {
-    values: bars.map(({ value }) => value),
-    failed: trend.failed,
-    peak: findHighest(trend.values),
-    tones: bars.map(({ tone }) => tone),
-    levels: usual ? { ...levels, warning: usual.seconds } : levels,
-  };
+  if (!isDisk) return { values: trend.values, failed: trend.failed, tones, levels };
+  return { values: trend.means ?? [], histograms: trend.histograms, failed: trend.failed, tones, levels };
 }
 
-type Bar = { readonly value: number | undefined; readonly tone: Tone };
-type Period = Pick<Bar, 'value'> & {
-  readonly histogram: BucketIncrease | undefined;
-  readonly breach: Breach | undefined;
-};
-type UsualLevel = { readonly baseline: Tally; readonly seconds: number };
-
-/** A bar has an alert's color only if it is over the threshold and the alert fired, so colors agree with the badge. */
-function judgeBar({ value, histogram, breach }: Period, levels: Levels, usual: UsualLevel | undefined): Bar {
-  const severity = findBreachedLevel(value ?? 0, levels)?.severity;
-  if (severity === undefined) return { value, tone: hasThresholds(levels) ? 'normal' : 'series' };
-  // The p99 of a bar is its slowest operation, which by chance is often far above the usual p99.
-  if (usual && histogram && !hasSpike(histogram, usual.baseline, (breach ? levels.warning : usual.seconds) ?? 0))
-    return { value: Math.min(value ?? 0, usual.seconds), tone: 'normal' };
-  if (breach === undefined) return { value, tone: 'spike' };
-  return { value, tone: breach.isCritical ? severity : 'warning' };
+/** A bar below this mean is not part of a fault. It is 0 if the disk is always slow, or the user set a threshold. */
+function findUsualMean(view: ClusterView, { latency }: MemberView, metric: AnyMetricId): number {
+  if (!isInRegistry(metric)) return 0;
+  const { usualMedian = 0, isUnfit } = latency?.judgments[metric] ?? {};
+  const isDefault = getMetricLevels(view, metric)?.warning === metricRegistry[metric].levels?.warning;
+  return isDefault && !isUnfit ? usualFactor * usualMedian : 0;
 }
 
-/** The p99 up to which a disk is as usual. The user's own warning threshold applies whatever is usual. */
-function findUsualLevel(view: ClusterView, member: MemberView, metric: AnyMetricId): UsualLevel | undefined {
-  if (!isInRegistry(metric)) return undefined;
-  const { baseline, usual = 0 } = member.latency?.judgments[metric] ?? {};
-  const { warning } = metricRegistry[metric].levels ?? {};
-  const reading = member.readings[metric];
-  const wasAlwaysSlow = isBreached(reading.level) && usual > (warning ?? 0) && !compareWithUsual(reading, 'seconds');
-  if (!baseline || !warning || wasAlwaysSlow || getMetricLevels(view, metric)?.warning !== warning) return undefined;
-  return { baseline, seconds: Math.max(usual, warning) };
-}
+export const isFaultTone = (tone: Tone | undefined): boolean => tone === 'warning' || tone === 'critical';
 
 export const hasNoBars = ({ values, failed }: Bars): boolean =>
   values.findLast((value) => value !== undefined) === undefined && !failed.includes(true);
 
-/** Returns one scale for the bars of several members. Whatever is usual for one of them is low. */
+/** Returns one scale for the bars of several members. */
 export function fitBarScale(all: readonly Bars[], rows: number, unit: Unit): ValueScale {
-  const [highest] = all.map(({ levels }) => levels).sort((a, b) => (b.warning ?? 0) - (a.warning ?? 0));
-  return fitStripScale(
-    all.flatMap(({ values }) => values),
-    rows,
-    unit,
-    highest,
-  );
+  const values = all.flatMap((bars) => bars.values);
+  const { levels, histograms } = all[0] ?? {};
+  if (histograms === undefined) return fitStripScale(values, rows, unit, levels);
+  return fitMeanScale(values, rows, Math.min(findHealthyMean(all), levels?.warning ?? Number.POSITIVE_INFINITY));
+}
+
+/** Disks that differ by less than this share a level, around which the bars of each of them vary. */
+const similarFactor = 1.3;
+
+/** The level of the slowest healthy disk. Without a healthy bar, it lies well below the bars. */
+function findHealthyMean(all: readonly Bars[]): number {
+  const healthy = all.map(({ values, tones }) => listFinite(values.filter((_, index) => !isFaultTone(tones[index]))));
+  if (healthy.flat().length === 0) return median(all.flatMap(({ values }) => listFinite(values))) / 3;
+  return Math.max(median(healthy.flat()), ...healthy.map((values) => median(values) / similarFactor));
 }
 
 /** Draws bars on a scale, top row first. */
@@ -113,14 +105,10 @@ export function drawBars(
   scale: ValueScale,
   display: Display,
 ): Span[][] {
-  // A fault has to stand out without color, even if its p99 is close to the usual one.
-  const minFaultHeight = scale.kind === 'log' ? Math.ceil((2 * scale.steps) / 3) : 0;
   const buckets = tones.map((tone, bucket): ChartColumn => {
     const value = values[bucket];
     if (failed[bucket]) return { height: 0, sign: failedGlyph, tone };
-    if (value === undefined) return undefined;
-    const isFault = tone === 'warning' || tone === 'critical';
-    return { height: Math.max(getHeight(value, scale), isFault ? minFaultHeight : 0), tone };
+    return value === undefined ? undefined : { height: getHeight(value, scale), tone };
   });
   return drawColumns(buckets, time, Math.ceil(scale.steps / stepsPerRow), display);
 }

@@ -1,12 +1,15 @@
 import { Box } from 'ink';
 import type { ReactElement } from 'react';
 import { isInRegistry } from '../../model/metrics/custom-metrics.ts';
+import type { MemberView } from '../../model/view/view.ts';
 import { capitalize } from '../../util/strings.ts';
-import { orderMembers } from '../members/order.ts';
+import { orderMembers, pickVisibleMembers } from '../members/order.ts';
 import type { PaneContext } from '../pane.ts';
 import type { PaneId } from '../state.ts';
 import { blankLine } from '../widgets/lines.tsx';
+import { isDiskLatency } from './bars.ts';
 import { getChart, hasAnyMetrics, type PlacedChart } from './charts.ts';
+import { Heatmap, minHeatmapRows, selectHeatmap } from './heatmap.tsx';
 import { LineChart, selectDatabase, selectMemberLines } from './line-chart.tsx';
 import { RateChart, selectReads, selectWrites } from './rate-chart.tsx';
 import { type MetricChart, StripChart, selectStrips } from './strip-chart.tsx';
@@ -30,10 +33,15 @@ export function Chart({ context, placed }: { context: PaneContext; placed: Place
   return renderLoad(context, placed.pane);
 }
 
-/** A zoomed chart has a line for the selected member, or for each member if they fit. */
+/** A disk gets a heatmap if that fits. Other zoomed charts have a line for the selected member, or for each. */
 function renderMetric(context: PaneContext, chart: MetricChart): ReactElement {
   const { view, state, rows } = context;
   const selected = view.members.filter(({ id }) => id === state.selectedId);
+  if (isDiskLatency(view, chart.metric) && !state.autoScale) {
+    const shown = state.zoomed ? pickZoomedMembers(context, selected) : pickVisibleMembers(view, state, rows - 1);
+    const minRows = state.zoomed ? minHeatmapRows.zoomed : minHeatmapRows.pane;
+    if (shown.length > 0 && rows > shown.length * minRows) return <Heatmap {...selectHeatmap(context, chart, shown)} />;
+  }
   const members = selected.length > 0 ? selected : orderMembers(view, state);
   const fitsLines = members.length > 0 && rows >= members.length * minChartRows;
   if (!state.zoomed || !fitsLines) return <StripChart {...selectStrips(context, chart)} />;
@@ -46,6 +54,12 @@ function renderMetric(context: PaneContext, chart: MetricChart): ReactElement {
     </>
   );
 }
+
+const pickZoomedMembers = (
+  { view, state, rows }: PaneContext,
+  selected: readonly MemberView[],
+): readonly MemberView[] =>
+  selected.length > 0 ? selected : pickVisibleMembers(view, state, Math.floor((rows - 1) / minHeatmapRows.zoomed));
 
 function renderLoad(context: PaneContext, pane: PaneId): ReactElement {
   const { view, rows } = context;

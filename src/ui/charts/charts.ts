@@ -21,8 +21,8 @@ type ChartDefinition = {
 /** In the order in which `c` cycles through them. */
 const charts: Readonly<Record<ChartId, ChartDefinition>> = {
   load: { title: 'reads and writes', withoutMetrics: true },
-  fsync: { title: 'WAL fsync p99', metric: 'walFsyncP99' },
-  commit: { title: 'backend commit p99', metric: 'backendCommitP99' },
+  fsync: { title: 'WAL fsync', metric: 'walFsyncP99' },
+  commit: { title: 'backend commit', metric: 'backendCommitP99' },
   database: { title: 'database size', withoutMetrics: true },
   'round-trip': { title: 'peer RTT', metric: 'peerRttP99' },
   behind: { title: 'raft lag', metric: 'raftIndexLag', withoutMetrics: true },
@@ -70,10 +70,16 @@ export function pickNextChart(view: ClusterView, chart: AnyChart | undefined): A
   return cycle[chart === undefined ? 0 : cycle.indexOf(chart) + 1];
 }
 
-/** All charts on a screen share this scale. The margin to its left holds member names or value labels. */
+/** The width of a heatmap's bucket bounds. */
+export const boundColumns = 3;
+
+/** All charts on a screen share this scale. The margin to its left holds member names and value labels. */
 export function selectTimeScale({ view, state, columns, display }: PaneContext): TimeScale {
-  const margin =
-    1 + Math.max(6, ...view.members.map(({ label }) => Math.min(15, measureWidth(sanitize(label, display)))));
+  const nameColumns = Math.max(
+    2,
+    ...view.members.map(({ label }) => Math.min(15, measureWidth(sanitize(label, display)))),
+  );
+  const margin = nameColumns + 1 + boundColumns + 1;
   // The write chart also shows what the WAL had before the first sample, and all charts share one time axis.
   const readSeconds = (view.at - (view.past?.writesFrom ?? view.at)) / 1000;
   const history = { ...view, watchedSeconds: Math.max(view.watchedSeconds, readSeconds) };

@@ -19,20 +19,29 @@ export function drawColumns(
   const ramp = ramps[glyphs];
   return Array.from({ length: rows }, (_, row) => {
     const below = (rows - 1 - row) * stepsPerRow;
-    const spans: Span[] = [];
-    let text = '';
-    let tone: Tone | undefined;
-    buckets.forEach((bucket, index) => {
+    const cells = buckets.map((bucket): ChartCell => {
       const sign = below === 0 ? bucket?.sign : undefined;
-      const glyph = sign ?? ramp.charAt(clamp((bucket?.height ?? 0) - below, 0, stepsPerRow));
-      // A blank has no color, so it never splits a run.
-      if (glyph !== ' ' && bucket?.tone !== tone) {
-        if (text !== '') spans.push(span(text, tone));
-        [text, tone] = ['', bucket?.tone];
-      }
-      // The oldest bucket can be cut off at the left edge.
-      text += glyph.repeat(Math.min(time.stretch, time.columns - (buckets.length - 1 - index) * time.stretch));
+      return { glyph: sign ?? ramp.charAt(clamp((bucket?.height ?? 0) - below, 0, stepsPerRow)), tone: bucket?.tone };
     });
-    return text === '' ? spans : [...spans, span(text, tone)];
+    return drawChartRow(cells, time);
   });
+}
+
+export type ChartCell = { readonly glyph: string; readonly tone: Tone | undefined };
+
+/** Draws one cell per bucket, as wide as the time scale asks for. */
+export function drawChartRow(cells: readonly ChartCell[], time: TimeScale): Span[] {
+  const spans: Span[] = [];
+  let text = '';
+  let tone: Tone | undefined;
+  cells.forEach((cell, index) => {
+    // A blank has no color, so it never splits a run.
+    if (cell.glyph !== ' ' && cell.tone !== tone) {
+      if (text !== '') spans.push(span(text, tone));
+      [text, tone] = ['', cell.tone];
+    }
+    // The oldest bucket can be cut off at the left edge.
+    text += cell.glyph.repeat(Math.min(time.stretch, time.columns - (cells.length - 1 - index) * time.stretch));
+  });
+  return text === '' ? spans : [...spans, span(text, tone)];
 }

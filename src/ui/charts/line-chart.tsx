@@ -11,6 +11,7 @@ import type { PaneId } from '../state.ts';
 import { formatCoarseAge, formatRounded, formatWithUnit } from '../widgets/format.ts';
 import { Lines } from '../widgets/lines.tsx';
 import { appendDetails, cell, drawTitle, row, sanitize, span, type TitleDetail } from '../widgets/row.ts';
+import { isDiskLatency } from './bars.ts';
 import { type Series, selectChartSeries } from './series.ts';
 import type { MetricChart } from './strip-chart.tsx';
 import { spreadBuckets } from './time-scale.ts';
@@ -164,7 +165,10 @@ export function selectMemberLines(
   const lines = members.map((member, index) => {
     const { value, level } = getReading(member, chart.metric);
     const tone: Tone | undefined = isBreached(level) ? level : undefined;
-    const text = sanitize(`${chart.title} of ${member.label}`, display);
+    const text = sanitize(
+      `${chart.title}${isDiskLatency(view, chart.metric) ? ' p99' : ''} of ${member.label}`,
+      display,
+    );
     const title = index === 0 ? drawTitle(context, chart.pane, text) : [span(text, 'bold')];
     return {
       id: member.id,

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { memo, type ReactElement } from 'react';
-import { formatCount, formatPerSecond } from '../../util/format.ts';
+import type { ClusterView } from '../../model/view/view.ts';
+import { formatBytes, formatCount, formatPerSecond } from '../../util/format.ts';
 import { median, sum } from '../../util/math.ts';
 import { type Area, type Line, type PaneContext, pickArea, type Span } from '../pane.ts';
 import type { PaneId } from '../state.ts';
@@ -64,9 +65,10 @@ export function selectWrites(context: PaneContext, pane: PaneId, showsReads: boo
   // Every member applies all writes.
   const series = selectChartSeries(context, 'writesPerSecond', view.members);
   const { writesPerSecond, rangesPerSecond } = view.totals;
+  const reads = `Reads ${formatRate(rangesPerSecond)}`;
   const details: TitleDetail[] = [
     ...describeHistory(series, writesPerSecond, isIdle(context) ? undefined : view.baselineWritesPerSecond),
-    { variants: showsReads ? [`Reads ${formatRate(rangesPerSecond)}`] : [], tone: 'plain' },
+    { variants: showsReads ? [reads + formatSentBytes(view)] : [], tone: 'plain', isRequired: showsReads },
   ];
   const title = [...drawTitle(context, pane, 'Writes'), span(' '), drawWriteRate(context)];
   return { area: pickArea(context), title: appendDetails(title, details, columns), series, isZoomed: state.zoomed };
@@ -86,11 +88,27 @@ export function selectReads(context: PaneContext): RateChartProps {
   const known = listFinite(series.values);
   const details: TitleDetail[] = [
     { variants: isPartial ? [`on ${rates.length} of ${serving.length} members`] : [], tone: 'plain' },
+    ...describeSentPeak(context),
     ...describeHistory(series, rate, known.length < minUsualBuckets ? undefined : median(known)),
   ];
-  const title = [span('Reads', 'bold'), span(` ${formatRate(rate)}`)];
+  const title = [span('Reads', 'bold'), span(` ${formatRate(rate)}${formatSentBytes(view)}`)];
   return { area: pickArea(context), title: appendDetails(title, details, columns), series, isZoomed: state.zoomed };
 }
+
+/** A few large lists hardly change the read rate. The bytes include watch events. */
+export function formatSentBytes({ members }: ClusterView): string {
+  const rates = members.flatMap(({ readings }) => readings.clientSentBytesPerSecond.value ?? []);
+  return rates.length === 0 ? '' : `, ${formatBytes(sum(rates))}/s sent`;
+}
+
+/** A client that lists once a minute is absent from most samples. */
+function describeSentPeak(context: PaneContext): TitleDetail[] {
+  const { values } = selectChartSeries(context, 'clientSentBytesPerSecond', context.view.members, 'sum');
+  const peak = findHighest(values) ?? 0;
+  return peak < minNotablePeakBytes ? [] : [{ variants: [`up to ${formatBytes(peak)}/s sent`], tone: 'dim' }];
+}
+
+const minNotablePeakBytes = 1024 * 1024;
 
 function describeHistory({ values }: Series, rate: number | undefined, usual: number | undefined): TitleDetail[] {
   const charted = findHighest(values) ?? 0;

@@ -11,10 +11,10 @@ import { formatCount, type Unit } from '../../util/format.ts';
 import { pickVisibleMembers } from '../members/order.ts';
 import { type Area, type Line, type PaneContext, pickArea, type Span } from '../pane.ts';
 import type { PaneId } from '../state.ts';
-import { describeGap, formatRounded } from '../widgets/format.ts';
+import { describeGap, findDifferentUsual, formatRange, formatRounded } from '../widgets/format.ts';
 import { Lines } from '../widgets/lines.tsx';
 import { appendDetails, cell, drawTitle, row, sanitize, span, type TitleDetail } from '../widgets/row.ts';
-import { type BarSource, type Bars, drawBars, fitBarScale, hasNoBars, selectBars } from './bars.ts';
+import { type BarSource, type Bars, drawBars, fitBarScale, hasNoBars, isDiskLatency, selectBars } from './bars.ts';
 import { selectTimeScale } from './charts.ts';
 import type { TimeScale } from './time-scale.ts';
 import { findHighest, fitLinearScale, stepsPerRow, type ValueScale } from './value-scales.ts';
@@ -43,13 +43,14 @@ export const StripChart = memo(function StripChart({ area, title, plot }: StripC
   );
 }, isDeepStrictEqual);
 
-export const Strips = memo(function Strips({ area, plot }: Omit<StripChartProps, 'title'>): ReactElement {
+const Strips = memo(function Strips({ area, plot }: Omit<StripChartProps, 'title'>): ReactElement {
   return <Lines area={area} lines={drawStrips(plot, area)} />;
 }, isDeepStrictEqual);
 
 function drawStrips({ strips, time, scale, unit }: StripPlot, { columns, display }: Area): Line[] {
   const marginColumns = columns - time.columns - 1;
-  const threshold = scale.kind === 'log' ? scale.threshold : undefined;
+  // A disk's threshold applies to its p99, so it has no place on a scale of means.
+  const threshold = scale.kind === 'log' && !strips[0]?.bars.histograms ? scale.knee : undefined;
   // If the threshold lies between two rows, its label is on the upper one.
   const thresholdRow = threshold && Math.ceil(scale.steps / stepsPerRow) - threshold.step / stepsPerRow - 1;
   const thresholdLabel = threshold ? `>${formatRounded(threshold.value, unit)}` : '';
@@ -93,10 +94,12 @@ export function selectStrips(context: PaneContext, chart: MetricChart): StripCha
         height,
         unit,
       );
-  const spans = drawTitle(context, chart.pane, sanitize(title, display));
-  const peak = findHighest(values);
-  const isPeakDrawn = peak === findHighest(strips.map(({ bars }) => bars.peak));
-  const details = [status, ...describeScale(scale, peak, unit).slice(0, isPeakDrawn ? 2 : 1)];
+  const spans = drawTitle(
+    context,
+    chart.pane,
+    sanitize(isDiskLatency(view, metric) ? `${title} mean` : title, display),
+  );
+  const details = [status, ...describeScale(scale, findHighest(values), unit)];
   return {
     area: pickArea(context),
     title: appendDetails(spans, details, columns),
@@ -110,9 +113,7 @@ function describeScale(scale: ValueScale, peak: number | undefined, unit: Unit):
   const max = formatRounded(scale.max, unit);
   const peakDetail: TitleDetail = { variants: [`peak ${formatRounded(peak, unit)}`], tone: 'dim' };
   if (scale.kind === 'linear') return [{ variants: [`0 to ${max}`], tone: 'dim', isRequired: true }, peakDetail];
-  const min = formatRounded(scale.min, unit);
-  const shortMin = min.endsWith(' ms') && max.endsWith(' ms') ? min.slice(0, -' ms'.length) : min;
-  const variants = [`${shortMin} to ${max}, log scale`, `log ${shortMin}-${max}`];
+  const variants = [`${formatRange(scale, unit, ' to ')}, log scale`, `log ${formatRange(scale, unit, '-')}`];
   return [{ variants, tone: 'dim', isRequired: true }, peakDetail];
 }
 
@@ -138,7 +139,11 @@ function selectLeaderLinks(view: ClusterView, { metric }: MetricChart) {
 }
 
 /** Compares the members' readings with the threshold, and explains a value that exceeds it without an alert. */
-function describeReadings(context: PaneContext, metric: AnyMetricId, sources: readonly StripSource[]): TitleDetail {
+export function describeReadings(
+  context: PaneContext,
+  metric: AnyMetricId,
+  sources: readonly StripSource[],
+): TitleDetail {
   const { view, display } = context;
   const levels = getMetricLevels(view, metric) ?? {};
   const format = (value: number) => formatRounded(value, getMetric(view, metric).unit);
@@ -157,29 +162,36 @@ function describeReadings(context: PaneContext, metric: AnyMetricId, sources: re
   const name = sanitize(member.label, display);
   const threshold = levels.warning ?? levels.critical;
   if (threshold === undefined) return { variants: [`now up to ${format(value)} (${name})`], tone: 'dim' };
+  // A disk's chart does not draw the p99, so its title has to name that figure.
+  const isDisk = isDiskLatency(view, metric);
+  const figure = `${isDisk ? 'p99 ' : ''}${format(value)}`;
+  const upTo = `${isDisk ? 'p99 ' : ''}up to ${format(value)}`;
   const breachText = `${levels.below ? 'under' : 'over'} ${format(threshold)}`;
   if (isBreached(reading.level)) {
     const comparison = formatComparison(reading, getMetric(view, metric).unit, levels);
-    return { variants: [`${name}: ${format(value)}${comparison}`, `${name}: ${format(value)}`], tone: reading.level };
+    return { variants: [`${name}: ${figure}${comparison}`, `${name}: ${figure}`], tone: reading.level };
   }
   if (findBreachedLevel(value, levels)) {
-    const variants = isAsUsual(reading)
-      ? [`up to ${format(value)}, as usual`, 'as usual']
-      : explainExcess(reading, name, breachText, observationNames[metric] ?? 'calls');
-    return { variants, tone: 'dim' };
+    if (reading.level !== 'ok')
+      return { variants: explainExcess(reading, name, breachText, observationNames[metric] ?? 'calls'), tone: 'dim' };
+    const reason = explainNoAlert(member, metric, reading);
+    return { variants: [`${upTo}, ${reason}`, reason], tone: 'dim' };
   }
   const unknown = sources.length - measured.length;
-  const withinText = `${levels.below ? 'over' : 'under'} ${format(threshold)}`;
-  const variants = unknown === 0 ? [`now ${withinText}`] : [`${unknown} of ${sources.length} not measured`];
-  return { variants, tone: 'dim' };
+  const withinText = `${isDisk ? 'p99' : 'now'} ${levels.below ? 'over' : 'under'} ${format(threshold)}`;
+  return { variants: unknown === 0 ? [withinText] : [`${unknown} of ${sources.length} not measured`], tone: 'dim' };
+}
+
+function explainNoAlert(member: MemberView, metric: AnyMetricId, reading: Reading): string {
+  if ((reading.usual ?? reading.steady) === undefined) return 'not confirmed';
+  const usual = findDifferentUsual(member, metric);
+  return usual === undefined ? 'as usual' : `usually ${formatRounded(usual, 'seconds')}, not confirmed`;
 }
 
 function formatComparison(reading: Reading, unit: Unit, { warning, critical = 0, below }: Levels): string {
   const usual = compareWithUsual(reading, unit);
   return usual ? `, ${usual}` : ` ${below ? '<' : '>'} ${formatRounded(warning ?? critical, unit)}`;
 }
-
-const isAsUsual = ({ level, usual, steady }: Reading): boolean => level === 'ok' && (usual ?? steady) !== undefined;
 
 const observationNames: Readonly<Partial<Record<AnyMetricId, string>>> = {
   walFsyncP99: 'fsyncs',

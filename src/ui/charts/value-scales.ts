@@ -10,13 +10,13 @@ export type ValueScale = LinearScale | LogScale;
 
 type LinearScale = { readonly kind: 'linear'; readonly steps: number; readonly max: number };
 
-/** The parts below and above the threshold are scaled separately, so that the threshold keeps its height. */
+/** The parts below and above the knee are scaled separately, so that a threshold or healthy level keeps its height. */
 type LogScale = {
   readonly kind: 'log';
   readonly steps: number;
   readonly min: number;
   readonly max: number;
-  readonly threshold?: { readonly value: number; readonly step: number } | undefined;
+  readonly knee?: { readonly value: number; readonly step: number } | undefined;
 };
 
 /** The vertical scale of a line. */
@@ -57,22 +57,51 @@ export function fitRateScale(values: BucketValues, rows: number): LinearScale {
 }
 
 function fitLogScale(values: BucketValues, rows: number, { warning, critical = 0, below }: Levels): LogScale {
-  // The top step stays empty, so that the strips of two members do not merge.
-  const steps = rows * stepsPerRow - 1;
   const positive = listFinite(values).filter((value) => value > 0);
   const value = below ? 0 : (warning ?? critical);
   if (!(value > 0)) {
     const min = roundDown(positive.length === 0 ? 0.001 : Math.min(...positive));
-    return { kind: 'log', steps, min, max: roundUp(Math.max(20 * min, ...positive), logMantissas) };
+    return {
+      kind: 'log',
+      steps: countLogSteps(rows),
+      min,
+      max: roundUp(Math.max(20 * min, ...positive), logMantissas),
+    };
   }
   const min = roundDown(Math.min(value / 20, ...positive));
   const max = roundUp(Math.max(critical > value ? critical : 10 * value, ...positive), logMantissas);
+  return createKneeScale(rows, min, value, max);
+}
+
+/** Without a fault, the scale is so narrow that one very slow operation raises its bar. */
+const minMeanHeadroom = 4;
+/** Jitter far below a millisecond must not look like a fault. */
+const minMeanTopSeconds = 0.001;
+
+/** Fits the scale of a disk's mean latency. Bars at the `healthy` level vary between two low steps. */
+export function fitMeanScale(values: BucketValues, rows: number, healthy: number): LogScale {
+  const positive = listFinite(values).filter((value) => value > 0);
+  const knee = healthy > 0 ? healthy : 0.001;
+  const min = roundDown(Math.min(knee / 1.5, ...positive));
+  return createKneeScale(
+    rows,
+    min,
+    knee,
+    roundUp(Math.max(minMeanHeadroom * knee, minMeanTopSeconds, ...positive), linearMantissas),
+  );
+}
+
+function createKneeScale(rows: number, min: number, value: number, max: number): LogScale {
+  const steps = countLogSteps(rows);
   // Healthy values take at most a third of the height.
   const usualStep = rows < 3 ? 2 * rows : stepsPerRow * Math.floor(rows / 3);
-  // Only a single row can be too low for a wide range. The threshold then has to move.
+  // Only a single row can be too low for a wide range. The knee then has to move.
   const step = clamp(usualStep, countNeededSteps(value / min), steps - countNeededSteps(max / value));
-  return { kind: 'log', steps, min, max, threshold: { value, step: clamp(step, 1, steps - 1) } };
+  return { kind: 'log', steps, min, max, knee: { value, step: clamp(step, 1, steps - 1) } };
 }
+
+/** The top step stays empty, so that the strips of two members do not merge. */
+const countLogSteps = (rows: number): number => rows * stepsPerRow - 1;
 
 const countNeededSteps = (ratio: number): number => Math.floor(Math.log(ratio) / Math.log(visibleFactor) + epsilon) + 1;
 
@@ -82,11 +111,11 @@ export function getHeight(value: number, scale: ValueScale): number {
   return exact > 1 ? Math.min(scale.steps, Math.ceil(exact - epsilon)) : 1;
 }
 
-function getLogHeight(value: number, { steps, min, max, threshold }: LogScale): number {
+function getLogHeight(value: number, { steps, min, max, knee }: LogScale): number {
   const getFraction = (from: number, to: number) => Math.log(value / from) / Math.log(to / from);
-  if (threshold === undefined) return getFraction(min, max) * steps;
-  if (value <= threshold.value) return getFraction(min, threshold.value) * threshold.step;
-  return threshold.step + getFraction(threshold.value, max) * (steps - threshold.step);
+  if (knee === undefined) return getFraction(min, max) * steps;
+  if (value <= knee.value) return getFraction(min, knee.value) * knee.step;
+  return knee.step + getFraction(knee.value, max) * (steps - knee.step);
 }
 
 /** Changes below this share of the value are noise, and must not fill a chart. */

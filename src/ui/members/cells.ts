@@ -13,11 +13,21 @@ import { isRebooting, measureRebootSeconds } from '../../model/view/nodes/reboot
 import { isVoter } from '../../model/view/quorum.ts';
 import type { ClusterView, MemberRole, MemberView } from '../../model/view/view.ts';
 import { fitText, measureWidth } from '../../text/width.ts';
-import { formatBytes, formatDuration, formatRatio, formatSeconds } from '../../util/format.ts';
+import { formatBytes, formatDuration, formatRatio } from '../../util/format.ts';
 import { drawBars, fitBarScale, hasNoBars, selectBars } from '../charts/bars.ts';
 import { fitTimeScale, formatScaleSpan, maxSpanSeconds } from '../charts/time-scale.ts';
+import { findHighest, type ValueRange } from '../charts/value-scales.ts';
 import type { Display, Line, PaneContext, Span, Tone } from '../pane.ts';
-import { describeGap, formatBareReading, formatElapsed, formatWithUnit, isIdle } from '../widgets/format.ts';
+import {
+  describeGap,
+  findDifferentUsual,
+  formatBareReading,
+  formatDiskLatency,
+  formatElapsed,
+  formatRange,
+  formatWithUnit,
+  isIdle,
+} from '../widgets/format.ts';
 import { cell, clippedSpan, sanitize, span } from '../widgets/row.ts';
 import { hasSparkline, type MemberColumn, optionalColumns, quotaColumns, stepColumns } from './columns.ts';
 
@@ -30,23 +40,31 @@ export const formatColumnHeader = ({ key, header }: MemberColumn): string =>
 export const formatValueHead = (column: MemberColumn): string =>
   fitText(formatColumnHeader(column), column.width, 'right');
 
-/** Puts the sparkline's time span above its start, and the title above the value: `last 4m   FSYNC p99 (1m)`. */
-export function formatSparkHead({ view }: PaneContext, column: MemberColumn, columns: number, order: string): string {
-  const title = `${order}${formatColumnHeader(column)} p99`;
-  const history = `last ${formatScaleSpan(fitTimeScale(view, columns, maxSpanSeconds.sparkline))}`;
-  // The title is right-aligned with the value, excluding its marker.
-  const width = columns + column.width - markerColumns;
-  const window = ` (${formatElapsed(view.windowSeconds)})`;
+/** The sparklines of one metric, by member id. `range` is their scale, or undefined if nothing was measured. */
+export type Sparklines = { readonly lines: ReadonlyMap<string, Line>; readonly range: ValueRange | undefined };
+
+/** Labels the sparkline and the value beside it separately: `FSYNC mean 2-20 ms, 4m   p99`. */
+export function formatSparkHead(
+  { view }: PaneContext,
+  column: MemberColumn,
+  columns: number,
+  { order, range }: { readonly order: string; readonly range: ValueRange | undefined },
+): string {
+  const window = view.windowSeconds === defaultWindowSeconds ? '' : ` (${formatElapsed(view.windowSeconds)})`;
+  const figure = `${order}p99${window}`;
+  // The figure's label is right-aligned with the value, excluding its marker.
+  const width = columns + column.width - markerColumns - figure.length;
+  const time = formatScaleSpan(fitTimeScale(view, columns, maxSpanSeconds.sparkline));
+  const details = [` mean, ${time}`, ' mean', ' avg'];
   // Both sparklines get the same form, so the longer title decides.
-  const fits = (text: string) => `${text} COMMIT p99`.length < width;
-  const showsWindow = fits(view.windowSeconds === defaultWindowSeconds ? history + window : window);
-  const left = fits(showsWindow ? history + window : history) ? history : '';
-  const right = showsWindow ? title + window : title;
-  return fitText(left + right.padStart(width - left.length), columns + column.width);
+  const fits = (detail: string) => `COMMIT${detail} `.length <= width;
+  const scaled = range && ` mean ${formatRange(range, 'seconds', '-')}, ${time}`;
+  const detail = scaled && fits(` mean 0.05-0.5 ms, ${time} `) ? scaled : (details.find(fits) ?? '');
+  return fitText(fitText(formatColumnHeader(column) + detail, width) + figure, columns + column.width);
 }
 
 /**
- * Returns the sparkline of each member by id, all on one scale. Its buckets are long, so it includes the open one
+ * Draws the sparkline of each member, all on one scale. Its buckets are long, so it includes the open one
  * in the first minute, and whenever something is going on.
  */
 export function drawSparklines(
@@ -54,7 +72,7 @@ export function drawSparklines(
   members: readonly MemberView[],
   metric: MetricId,
   columns: number,
-): ReadonlyMap<string, Line> {
+): Sparklines {
   const { view, display, diagnosis } = context;
   const time = fitTimeScale(view, columns, maxSpanSeconds.sparkline);
   const isClosed = diagnosis.badge.label === 'HEALTHY' && view.watchedSeconds >= 60;
@@ -67,8 +85,8 @@ export function drawSparklines(
     1,
     'seconds',
   );
-  return new Map(
-    all.map(({ member, bars }) => {
+  const lines = new Map(
+    all.map(({ member, bars }): [string, Line] => {
       const reading = member.readings[metric];
       if (reading.unknown?.reason === 'no-observations' || !hasNoBars(bars))
         return [member.id, drawBars(bars, time, scale, display).flat()];
@@ -76,6 +94,8 @@ export function drawSparklines(
       return [member.id, [cell(measureWidth(reason) <= columns ? reason : '', columns, 'dim')]];
     }),
   );
+  const isEmpty = all.every(({ bars }) => findHighest(bars.values) === undefined);
+  return { lines, range: scale.kind === 'log' && !isEmpty ? scale : undefined };
 }
 
 /** Returns a member's value in a column. A value beyond a threshold ends in `!` or `!!`. */
@@ -111,18 +131,15 @@ function formatReading(reading: Reading, { unit, column }: MetricEntry, hasUnit:
   if (reading.value === undefined) return formatBareReading(reading, unit);
   if (column?.format === 'perHour') return formatBareReading({ ...reading, value: reading.value * 3600 }, unit);
   if (column?.format === 'duration') return formatDuration(Math.round(reading.value));
-  if (hasUnit) return formatLatency(getShownValue(reading) ?? 0);
+  if (hasUnit) return formatDiskLatency(getShownValue(reading) ?? 0);
   if (unit === 'ratio' || unit === 'cores') return formatRatio(reading.value);
   if (column?.format === 'withUnit') return formatWithUnit(reading.value, unit);
   return formatBareReading(reading, unit);
 }
 
-/** Finer digits would change with every sample, and etcd's histograms are not that exact. */
-const formatLatency = (seconds: number): string => formatSeconds(Math.max(1, Math.round(seconds * 1000)) / 1000);
-
-export function drawUsualFsync({ latency }: MemberView): Span {
-  const usual = latency?.judgments.walFsyncP99?.usual;
-  return span(usual === undefined ? '-' : formatLatency(usual), 'dim');
+export function drawUsualFsync(member: MemberView): Span {
+  const usual = findDifferentUsual(member, 'walFsyncP99');
+  return span(usual === undefined ? '' : formatDiskLatency(usual), 'dim');
 }
 
 /** `15M / 2.0G    1%` */

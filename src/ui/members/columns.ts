@@ -6,6 +6,7 @@ import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import { measureWidth } from '../../text/width.ts';
 import type { Display } from '../pane.ts';
 import type { SortColumn } from '../state.ts';
+import { findDifferentUsual } from '../widgets/format.ts';
 import { sanitize } from '../widgets/row.ts';
 
 /** A column of numbers. `key` is what `UiState.columns` switches on and off. */
@@ -30,7 +31,7 @@ export type TableShape = {
   readonly spark: number;
   readonly hasStep: boolean;
   readonly hasDrain: boolean;
-  /** The usual fsync p99 follows the current one. */
+  /** The usual fsync p99 follows the current one, while they differ for some member. */
   readonly hasUsual: boolean;
   readonly columns: readonly MemberColumn[];
 };
@@ -94,7 +95,7 @@ export function fitTableShape(
   remaining -= role > 0 ? role + gap : Number(hasStep);
   const drain = { key: 'safe', width: drainColumns, weight: drainWeight };
   const usual = { key: 'usual', width: usualColumns - 1, weight: 85 };
-  const wantsUsual = sized.some(({ key }) => key === 'walFsyncP99') && view.members.some(hasNotableFsync);
+  const wantsUsual = sized.some(({ key }) => key === 'walFsyncP99') && view.members.some(hasUnusualFsync);
   // The measurement behind a refusal of the drain gate stays visible.
   const isPinned = (key: string) =>
     toggles[key] || (hasStep && view.members.some(({ slowness }) => slowness?.metric === key));
@@ -123,10 +124,7 @@ export function fitTableShape(
   };
 }
 
-function hasNotableFsync({ latency }: MemberView): boolean {
-  const { standing, state } = latency?.judgments.walFsyncP99 ?? {};
-  return standing !== undefined || state === 'slow';
-}
+const hasUnusualFsync = (member: MemberView): boolean => findDifferentUsual(member, 'walFsyncP99') !== undefined;
 
 /** Beside the quota, "IN USE 100%" reads as a full database. The share matters only when it is low. */
 const isRelevant = ({ key }: MemberColumn, { findings }: ClusterView): boolean =>

@@ -25,6 +25,7 @@ import {
   drawValue,
   formatSparkHead,
   formatValueHead,
+  type Sparklines,
 } from './cells.ts';
 import { drainColumns, fitTableShape, hasSparkline, stepColumns, type TableShape, usualColumns } from './columns.ts';
 import { orderMembers, pickVisibleMembers } from './order.ts';
@@ -105,10 +106,10 @@ export function selectMembers(context: PaneContext): MembersProps {
   }
   const shape = fitTableShape(view, context.columns, state.columns, display);
   const members = pickVisibleMembers(view, state, rows - 1);
-  const columns = buildTableColumns(context, shape, orderMembers(view, state).length - members.length);
   const sparklines = new Map(
     shape.columns.filter(hasSparkline).map(({ key }) => [key, drawSparklines(context, members, key, shape.spark)]),
   );
+  const columns = buildTableColumns(context, shape, orderMembers(view, state).length - members.length, sparklines);
   const table = { shape, columns, sparklines, maintenance: findActiveMaintenance(view) };
   return { area, columns, rows: members.map((member) => buildMemberRow(context, member, table)) };
 }
@@ -117,8 +118,8 @@ export function selectMembers(context: PaneContext): MembersProps {
 type TableParts = {
   readonly shape: TableShape;
   readonly columns: readonly TableColumn[];
-  /** By column and member id. */
-  readonly sparklines: ReadonlyMap<string, ReadonlyMap<string, Line>>;
+  /** By column. */
+  readonly sparklines: ReadonlyMap<string, Sparklines>;
   readonly maintenance: RollingMaintenance | undefined;
 };
 
@@ -129,7 +130,12 @@ const usualColumn: TableColumn = {
   gap: 1,
 };
 
-export function buildTableColumns(context: PaneContext, shape: TableShape, hiddenCount = 0): TableColumn[] {
+export function buildTableColumns(
+  context: PaneContext,
+  shape: TableShape,
+  hiddenCount = 0,
+  sparklines?: TableParts['sparklines'],
+): TableColumn[] {
   const leftAligned = (key: string, head: string, columns: number, gap: number): TableColumn[] =>
     columns === 0 ? [] : [{ key, head: [cell(head, columns, 'dim')], align: 'left', gap }];
   const count = hiddenCount > 0 ? `+${hiddenCount}` : '';
@@ -142,7 +148,10 @@ export function buildTableColumns(context: PaneContext, shape: TableShape, hidde
       const arrow = inverted ? '^' : 'v';
       const order = column.key === sorted ? arrow : '';
       const isSpark = hasSparkline(column);
-      const head = isSpark ? formatSparkHead(context, column, shape.spark, order) : order + formatValueHead(column);
+      const range = sparklines?.get(column.key)?.range;
+      const head = isSpark
+        ? formatSparkHead(context, column, shape.spark, { order, range })
+        : order + formatValueHead(column);
       const spans = [span(head, order ? 'accent' : 'dim')];
       return [
         { key: column.key, head: spans, align: isSpark ? 'left' : 'right', gap: isSpark ? 2 : 2 - order.length },
@@ -159,7 +168,7 @@ function buildMemberRow(
   { shape, columns, sparklines, maintenance }: TableParts,
 ): TableRow {
   const { view } = context;
-  const getSparkline = (key: string) => sparklines.get(key)?.get(member.id) ?? [];
+  const getSparkline = (key: string) => sparklines.get(key)?.lines.get(member.id) ?? [];
   const cells: Record<string, Line> = { name: drawName(context, member, shape), role: [drawRole(member, shape.role)] };
   if (maintenance) cells.step = [drawNodeStep(view, member, maintenance)];
   const problem = isRebooting(view, member) && maintenance ? undefined : describeProblem(member);

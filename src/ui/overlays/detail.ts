@@ -1,7 +1,7 @@
-import { hasNoQuota } from '../../model/core/reading.ts';
+import { getShownReading, hasNoQuota, type Reading } from '../../model/core/reading.ts';
 import { isBreached, withSeverityMarker } from '../../model/core/severity.ts';
 import { answerLabels, getDrain } from '../../model/maintenance/can-drain.ts';
-import { type HistogramWindow, measureRttSpread, readHistogramWindow } from '../../model/metrics/distributions.ts';
+import { measureRttSpread } from '../../model/metrics/distributions.ts';
 import { computeQuantile } from '../../model/metrics/quantile.ts';
 import type { Levels } from '../../model/metrics/registry/entry.ts';
 import { hostMetrics } from '../../model/metrics/registry/host.ts';
@@ -16,7 +16,7 @@ import { formatCount, formatInteger, formatSeconds, formatValue } from '../../ut
 import { sum } from '../../util/math.ts';
 import { formatDayTime } from '../../util/time.ts';
 import type { Display, Line, PaneContext, Tone } from '../pane.ts';
-import { formatBare, formatElapsed, formatMissing } from '../widgets/format.ts';
+import { formatBare, formatDiskLatency, formatElapsed, formatMissing } from '../widgets/format.ts';
 import { drawMemberEvent, listMemberEvents } from '../widgets/member-events.ts';
 import { cell, drawTwoBlocks, row, sanitize, span } from '../widgets/row.ts';
 import { drawMemberReason } from './member-reason.ts';
@@ -85,41 +85,32 @@ function listPeerFields(member: MemberView, { view, display, host: { monitor }, 
 }
 
 const quantiles = [0.5, 0.9, 0.99, 0.999];
-const families = [
-  ['walFsyncP99', 'WAL fsync', 'etcd_disk_wal_fsync_duration_seconds'],
-  ['backendCommitP99', 'backend commit', 'etcd_disk_backend_commit_duration_seconds'],
-] as const;
 
-/** Draws the quantiles and buckets of both disk histograms, side by side if they fit. */
-function drawLatencies(member: MemberView, props: OverlayProps): Line[] {
-  const { columns, host, state, view } = props;
-  const { monitor } = host;
-  const sampleNumber = state.paused ?? monitor.newest;
-  const drawFamily = ([metric, title, family]: (typeof families)[number], width: number) => {
-    const window = readHistogramWindow(monitor, member.id, family, view.windowSeconds, sampleNumber);
+/** Draws the quantiles and buckets of both disk histograms, side by side if they fit. The p99 is that of the table. */
+function drawLatencies({ readings }: MemberView, { columns, view }: OverlayProps): Line[] {
+  const draw = (metric: MetricId, title: string, width: number) => {
     // Values have an alert's color only while the member's reading has it too.
-    const levels = isBreached(member.readings[metric].level) ? getMetricLevels(view, metric) : undefined;
-    return drawHistogram(levels, title, window, width);
+    const levels = isBreached(readings[metric].level) ? getMetricLevels(view, metric) : undefined;
+    return drawHistogram(levels, title, getShownReading(readings[metric]), width);
   };
-  return drawTwoBlocks(columns, 110, (width) => [drawFamily(families[0], width), drawFamily(families[1], width)]);
+  return drawTwoBlocks(columns, 110, (width) => [
+    draw('walFsyncP99', 'WAL fsync', width),
+    draw('backendCommitP99', 'backend commit', width),
+  ]);
 }
 
-function drawHistogram(
-  levels: Levels | undefined,
-  title: string,
-  window: HistogramWindow | undefined,
-  columns: number,
-): Line[] {
-  if (!window) return [row(columns, [span(title, 'bold'), span('  no observations in the window', 'dim')])];
-  const { bounds, counts } = window.buckets;
+function drawHistogram(levels: Levels | undefined, title: string, reading: Reading, columns: number): Line[] {
+  const histogram = reading.value === undefined ? undefined : reading.buckets;
+  if (!histogram) return [row(columns, [span(title, 'bold'), span('  no observations in the window', 'dim')])];
+  const { bounds, counts } = histogram;
   const total = sum(counts);
-  const caption = `${formatCount(total)} observations in ${formatElapsed(window.seconds)}${total < 100 ? ' (small sample)' : ''}`;
+  const caption = `${formatCount(total)} observations in ${formatElapsed(reading.windowSeconds)}${total < 100 ? ' (small sample)' : ''}`;
   const head = row(columns, [span(title, 'bold'), span(`  ${caption}`, 'dim')]);
   const quantileSpans = quantiles.flatMap((q) => {
-    const value = computeQuantile(window.buckets, q)?.value;
+    const value = computeQuantile(histogram, q)?.value;
     return [
       span(`  p${q * 100} `, 'dim'),
-      value === undefined ? span('-') : span(formatSeconds(value), pickTone(value, levels)),
+      value === undefined ? span('-') : span(formatDiskLatency(value), pickTone(value, levels)),
     ];
   });
   const first = counts.findIndex((count) => count > 0);

@@ -2,18 +2,18 @@ import { getShownValue } from '../../model/core/reading.ts';
 import { isBreached, withSeverityMarker } from '../../model/core/severity.ts';
 import { isPresent } from '../../model/core/step.ts';
 import type { AnyMetricId } from '../../model/metrics/custom-metrics.ts';
-import { getMetric, getReading, isInRegistry } from '../../model/metrics/custom-metrics.ts';
+import { getMetric, getReading } from '../../model/metrics/custom-metrics.ts';
 import { adviseOnMissingMetrics } from '../../model/summary/metrics-hint.ts';
 import { formatHealth, isRebooting } from '../../model/view/nodes/reboots.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import { formatValue } from '../../util/format.ts';
 import { clamp } from '../../util/math.ts';
-import { drawBars, fitBarScale, hasNoBars, selectBars } from '../charts/bars.ts';
+import { drawBars, fitBarScale, hasNoBars, isDiskLatency, selectBars } from '../charts/bars.ts';
 import { fitTimeScale, formatScaleSpan, maxSpanSeconds } from '../charts/time-scale.ts';
 import type { Line, PaneContext, Span } from '../pane.ts';
 import type { BreachedReading } from '../widgets/breached-readings.ts';
 import { formatMemberThreshold, listBreachedReadings } from '../widgets/breached-readings.ts';
-import { formatMissing } from '../widgets/format.ts';
+import { findDifferentUsual, formatDiskLatency, formatMissing } from '../widgets/format.ts';
 import { drawMemberMarker } from '../widgets/markers.ts';
 import { cell, drawText, measureSpans, row, sanitize, span } from '../widgets/row.ts';
 
@@ -74,8 +74,10 @@ function drawValues(member: MemberView, metrics: readonly AnyMetricId[], context
     const reading = getReading(member, metric);
     const { level, unknown } = reading;
     const value = getShownValue(reading);
-    const usual = (isInRegistry(metric) && member.latency?.judgments[metric]?.usual) || reading.usual;
-    const text = value === undefined ? '-' : withSeverityMarker(formatValue(value, unit), level);
+    const usual = findDifferentUsual(member, metric);
+    const isDisk = isDiskLatency(view, metric);
+    const format = (figure: number) => (isDisk ? formatDiskLatency(figure) : formatValue(figure, unit));
+    const text = value === undefined ? '-' : withSeverityMarker(format(value), level);
     const bars = selectBars(context, member, { metric, memberId: member.id, isClosed: false }, time);
     const history = hasNoBars(bars)
       ? [span(formatMissing(unknown) ?? '', 'dim')]
@@ -84,13 +86,12 @@ function drawValues(member: MemberView, metrics: readonly AnyMetricId[], context
     return drawRow(
       sanitize(title, display),
       span(text, isBreached(level) ? level : 'plain'),
-      usual ? formatValue(usual, unit) : '',
+      usual === undefined ? '' : format(usual),
       threshold,
       history,
     );
   });
-  return [
-    drawRow('', span('NOW', 'dim'), 'USUAL', 'THRESHOLD', [span(`LAST ${formatScaleSpan(time)}`, 'dim')]),
-    ...lines,
-  ];
+  const hasUsual = metrics.some((metric) => findDifferentUsual(member, metric) !== undefined);
+  const history = span(`LAST ${formatScaleSpan(time)}, disk mean`, 'dim');
+  return [drawRow('', span('NOW', 'dim'), hasUsual ? 'USUAL' : '', 'THRESHOLD', [history]), ...lines];
 }

@@ -1,5 +1,15 @@
-import { hasNoQuota, type Reading, type UnknownValue, unknownReasons } from '../../model/core/reading.ts';
-import { formatBytes, formatCount, formatDuration, formatValue, type Unit } from '../../util/format.ts';
+import {
+  getShownValue,
+  hasNoQuota,
+  type Reading,
+  type UnknownValue,
+  unknownReasons,
+} from '../../model/core/reading.ts';
+import { type AnyMetricId, getReading, isInRegistry } from '../../model/metrics/custom-metrics.ts';
+import { usualFactor } from '../../model/metrics/latency/allowance.ts';
+import { metricRegistry } from '../../model/metrics/registry.ts';
+import type { MemberView } from '../../model/view/view.ts';
+import { formatBytes, formatCount, formatDuration, formatSeconds, formatValue, type Unit } from '../../util/format.ts';
 import type { PaneContext } from '../pane.ts';
 
 /** Formats a value for a narrow cell, without its unit. Seconds become ms, and ratios become percentages. */
@@ -58,6 +68,30 @@ export function formatCoarseAge(seconds: number): string {
 /** Formats a value as alerts do, but CPU as a percentage like the table. */
 export const formatRounded = (value: number, unit: Unit): string =>
   formatValue(value, unit === 'cores' ? 'ratio' : unit);
+
+/** "2 to 20 ms", "2 ms to 1 s" */
+export function formatRange(
+  range: { readonly min: number; readonly max: number },
+  unit: Unit,
+  separator: string,
+): string {
+  const [min, max] = [formatRounded(range.min, unit), formatRounded(range.max, unit)];
+  return (min.endsWith(' ms') && max.endsWith(' ms') ? min.slice(0, -' ms'.length) : min) + separator + max;
+}
+
+/** Formats a quantile of a disk. etcd's histograms resolve nothing below 1 ms, and no finer digits above it. */
+export const formatDiskLatency = (seconds: number): string =>
+  seconds <= 0.001 ? '<1 ms' : formatSeconds(Math.round(seconds * 1000) / 1000);
+
+/** Returns a member's usual latency only if the current one is much higher, and over the default threshold. */
+export function findDifferentUsual(member: MemberView, metric: AnyMetricId): number | undefined {
+  if (!isInRegistry(metric)) return undefined;
+  const reading = getReading(member, metric);
+  const usual = member.latency?.judgments[metric]?.usual ?? reading.usual;
+  if (usual === undefined) return undefined;
+  const limit = Math.max(usualFactor * usual, metricRegistry[metric].levels?.warning ?? 0);
+  return (getShownValue(reading) ?? 0) > limit ? usual : undefined;
+}
 
 /** A cluster that has a problem is never called idle, because the problem may be why nothing is written. */
 export const isIdle = ({ view, diagnosis }: Pick<PaneContext, 'view' | 'diagnosis'>): boolean =>

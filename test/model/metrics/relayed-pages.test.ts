@@ -7,7 +7,6 @@ import {
   startTimeMs,
   toMemberId,
 } from '../../../lab/samples/samples.ts';
-import { readHistogramWindow } from '../../../src/model/metrics/distributions.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 
@@ -57,11 +56,9 @@ describe('a page repeated across samples', () => {
 
   test("counts once in the detail view's buckets", () => {
     const { monitor } = runMonitor(120);
-    const family = 'etcd_disk_wal_fsync_duration_seconds';
-    const found = readHistogramWindow(monitor, toMemberId('b'), family, 60, monitor.newest);
-    expect(found?.seconds).toBe(60);
-    expect(found?.buckets.counts.reduce((sum, count) => sum + count, 0)).toBe(60 * 100);
-    expect(readHistogramWindow(monitor, toMemberId('b'), family, 5, monitor.newest)?.seconds).toBe(15);
+    const found = monitor.latest?.members.find(({ id }) => id === toMemberId('b'))?.readings.walFsyncP99;
+    expect(found?.windowSeconds).toBe(60);
+    expect(found?.buckets?.counts.reduce((sum, count) => sum + count, 0)).toBe(60 * 100);
   });
 
   test('reports a restart once, dated by when the page was scraped rather than relayed', () => {

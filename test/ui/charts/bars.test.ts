@@ -59,22 +59,22 @@ describe('the color', () => {
     (draw(shown, values, { failed })[0] ?? []).map(({ text, tone }) => `${tone} ${text.length}`);
 
   test.each([
-    ['is gray without an alert', [], ['spike 8']],
-    ['is orange from just before the alert', [since(10)], ['spike 5', 'warning 3']],
+    ['is green without an alert', [], ['normal 8']],
+    ['is orange from just before the alert', [since(10)], ['normal 5', 'warning 3']],
     [
-      'is gray again after the alert',
+      'is green again after the alert',
       [since(45, { clearedAt: viewTimeMs - 25_000 })],
-      ['spike 2', 'warning 4', 'spike 2'],
+      ['normal 2', 'warning 4', 'normal 2'],
     ],
     [
-      'is gray while the alert waits to clear',
+      'is green while the alert waits to clear',
       [since(45, { absentSince: viewTimeMs - 25_000 })],
-      ['spike 2', 'warning 4', 'spike 2'],
+      ['normal 2', 'warning 4', 'normal 2'],
     ],
-    ['is not red below the critical threshold', [since(10, { severity: 'critical' })], ['spike 5', 'warning 3']],
-    ["ignores another member's alert", [since(25, { subject: 'b71f2c10' })], ['spike 8']],
-    ["ignores another check's alert", [since(25, { check: 'backend-commit-p99' })], ['spike 8']],
-    ['ignores an info alert', [since(25, { severity: 'info' })], ['spike 8']],
+    ['is not red below the critical threshold', [since(10, { severity: 'critical' })], ['normal 5', 'warning 3']],
+    ["ignores another member's alert", [since(25, { subject: 'b71f2c10' })], ['normal 8']],
+    ["ignores another check's alert", [since(25, { check: 'backend-commit-p99' })], ['normal 8']],
+    ['ignores an info alert', [since(25, { severity: 'info' })], ['normal 8']],
   ] as const)('%s', (_, alerts, expected) => {
     expect(runs(makeCalmView({ alerts }))).toEqual(expected);
   });
@@ -82,6 +82,17 @@ describe('the color', () => {
   test('is green within the threshold even during an alert, so orange is never lower than green', () => {
     const shown = makeCalmView({ alerts: [since(60, { severity: 'critical' })] });
     expect(runs(shown, [0.02, 0.009, 0.9])).toEqual(['warning 1', 'normal 1', 'critical 1']);
+  });
+
+  test('is gray for a spike of another metric that raised no alert', () => {
+    const shown = makeCalmView();
+    const member = shown.members[0] ?? expect.fail();
+    const context = makePaneContext({ view: shown, trend: makeTrend([0.001, 0.2]) });
+    const time = { columns: 2, bucketSeconds: 10, stretch: 1 };
+    expect(selectBars(context, member, { metric: 'peerRttP99', memberId: member.id }, time).tones).toEqual([
+      'normal',
+      'spike',
+    ]);
   });
 
   test('follows the threshold alone while the config delays the alert', () => {

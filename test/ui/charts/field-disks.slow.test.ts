@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { fieldDisks } from '../../../lab/inject/field-disks.ts';
-import { getShownValue } from '../../../src/model/core/reading.ts';
+import { getShownReading, getShownValue } from '../../../src/model/core/reading.ts';
+import { computeQuantile } from '../../../src/model/metrics/quantile.ts';
 import { createMonitor, screenOptions } from '../../../src/model/monitor.ts';
 import { drawBars, fitBarScale, selectBars } from '../../../src/ui/charts/bars.ts';
 import { type FieldPlan, simulateFieldCluster } from '../../model/field-cluster.ts';
@@ -19,16 +20,26 @@ function watchLastMember(plan: Omit<FieldPlan, 'seconds'>) {
   const bars = all[2] ?? expect.fail();
   const [line = ''] = toLineTexts(drawBars(bars, time, fitBarScale(all, 1, 'seconds'), colorDisplay));
   const figures = views.map(({ members }) => getShownValue(members[2]?.readings.walFsyncP99 ?? expect.fail()) ?? 0);
-  return { figures, tones: bars.tones, line };
+  return {
+    figures,
+    tones: bars.tones,
+    line,
+    reading: getShownReading(view.members[2]?.readings.walFsyncP99 ?? expect.fail()),
+  };
 }
 
 describe.each(fieldDisks)('on the disk %s', (disk) => {
-  test.each([1, 2, 3])('the usual latency is steady, low and green (seed %i)', (seed) => {
-    const { figures, tones, line } = watchLastMember({ disk, seed });
-    const settled = figures.slice(30);
-    expect(settled.filter((figure, index) => index > 0 && figure !== settled[index - 1]).length).toBeLessThan(12);
-    expect(tones.filter((tone) => tone === 'normal').length).toBeGreaterThanOrEqual(26);
-    expect(line.replace(/[^▁▂▃]/g, '').length).toBeGreaterThanOrEqual(26);
+  test.each([1, 2, 3])('a healthy disk is green and low, but not flat (seed %i)', (seed) => {
+    const { tones, line } = watchLastMember({ disk, seed });
+    expect(new Set(tones)).toEqual(new Set(['normal']));
+    expect(line.replace(/[^▁▂▃]/g, '').length, line).toBeGreaterThanOrEqual(18);
+    expect(new Set(line.trim()).size, line).toBeGreaterThan(1);
+  });
+
+  test('the figure is the measured p99 of more than the window', () => {
+    const { reading } = watchLastMember({ disk });
+    expect(reading.windowSeconds).toBeGreaterThan(290);
+    expect(reading.value).toBe(computeQuantile(reading.buckets ?? expect.fail(), 0.99)?.value);
   });
 
   test('the figure follows a fault within 10 s, and the fault stands out without color', () => {

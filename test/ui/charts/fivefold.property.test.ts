@@ -64,10 +64,11 @@ describe.each(chartIds)('the chart %s', (chart) => {
         }),
         (change, { columns, extraRows, members, glyphs, zoomed }) => {
           const rows = (isStrips ? 1 + members : minChartRows) + extraRows;
+          const isHeatmap = (chart === 'fsync' || chart === 'commit') && rows > 4 * members;
           const lines = drawChart(chart, {
             view: makePaneView(makeMembers(members), fullHistory),
-            // A line is linear, so a peak can flatten it.
-            trend: toTrend(zoomed ? { ...change, peak: null } : change),
+            // A line is linear, and a heatmap has few rows, so a peak can flatten them.
+            trend: toTrend(zoomed || isHeatmap ? { ...change, peak: null } : change),
             columns,
             rows,
             display: { glyphs, colors: 'none' },
@@ -80,7 +81,7 @@ describe.each(chartIds)('the chart %s', (chart) => {
           const screen = lines.join('\n');
           expect(after.trim(), screen).not.toBe('');
           expect(after, screen).not.toBe(before);
-          expect(`${lines[0]}\n${plot[0]}`, screen).toMatch(/ to .*\d.*\n|log \d.*\n|\n *\d/);
+          expect(`${lines[0]}\n${plot[0]}`, screen).toMatch(/ to .*\d.*\n|log \d.*\n|\n(cp-0)? *>?\d/);
         },
       ),
       { numRuns: 40 },
@@ -92,7 +93,7 @@ test.each(['walFsyncP99', 'backendCommitP99'] as const)('the sparkline of %s sho
     fc.property(makeChangeArbitrary('fsync'), fc.integer({ min: 4, max: 40 }), glyphs, (change, columns, glyphs) => {
       const shown = makePaneView(makeMembers(1), fullHistory);
       const context = makePaneContext({ view: shown, trend: toTrend(change), display: { glyphs, colors: 'none' } });
-      const text = joinSpans(drawSparklines(context, shown.members, metric, columns).get('0') ?? []);
+      const text = joinSpans(drawSparklines(context, shown.members, metric, columns).lines.get('0') ?? []);
       expect(text.at(-1)).toMatch(/\S/);
       expect(text.at(-1), text).not.toBe(text.at(-4));
     }),

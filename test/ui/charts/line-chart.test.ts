@@ -89,7 +89,7 @@ describe('a zoomed chart', () => {
   test('shows the selected member as a line', () => {
     const given = {
       view: makeSlowDiskView(),
-      state: { ...state, selectedId: 'd2034aa1' },
+      state: { ...state, autoScale: true, selectedId: 'd2034aa1' },
       trend: makeTrend([0, 0.05]),
     };
     const [title, top] = drawChart('fsync', given);
@@ -99,7 +99,12 @@ describe('a zoomed chart', () => {
 
   test('shows all members on one scale if none is selected', () => {
     const trend: PaneContext['trend'] = (request) => makeTrend([request.memberId === 'd2034aa1' ? 0.1 : 0])(request);
-    const lines = drawChart('fsync', { view: makeSlowDiskView(), state, trend, rows: 13 });
+    const lines = drawChart('fsync', {
+      view: makeSlowDiskView(),
+      state: { ...state, autoScale: true },
+      trend,
+      rows: 13,
+    });
     expect(lines).toHaveLength(13);
     expect(lines.filter((line) => line.includes('100ms')).map((line) => line.endsWith('─'))).toEqual([
       false,

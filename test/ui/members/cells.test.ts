@@ -26,7 +26,7 @@ test('a wide table shows the database next to its quota', () => {
 
 test.each([
   ['in whole milliseconds', 'walFsyncP99', { value: 0.0041, level: 'ok' }, 'plain:4 ms'],
-  ['never as zero', 'walFsyncP99', { value: 0.0004, level: 'ok' }, 'plain:1 ms'],
+  ['never as zero', 'walFsyncP99', { value: 0.0004, level: 'ok' }, 'plain:<1 ms'],
   ['with a sign beyond its warning', 'walFsyncP99', { value: 0.0382, level: 'warning' }, 'warning:38 ms!'],
   ['with two beyond its critical bound', 'walFsyncP99', { value: 1.2, level: 'critical' }, 'critical:1.2 s!!'],
   [

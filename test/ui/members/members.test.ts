@@ -51,7 +51,7 @@ describe('the columns', () => {
     for (let columns = 56; columns <= 200; columns += 3) {
       const wanted = { quotaUsedRatio: false };
       const [head = '', line = ''] = renderTable(view, columns, 3, { columns: wanted });
-      expect(head).toMatch(/ FSYNC p99.* COMMIT p99/);
+      expect(head).toMatch(/ FSYNC (mean|avg).* p99 +COMMIT (mean|avg).* p99/);
       const valueEnds = Array.from(line.matchAll(/ ms/g), ({ index }) => index + 2);
       expect(ends(head)).toEqual(expect.arrayContaining(valueEnds));
       const count = fitTableShape(view, columns, wanted, look).columns.length - 2;

@@ -1,19 +1,13 @@
 import { describe, expect, test } from 'vitest';
 import { makeSample, type SamplePlan } from '../../../lab/samples/samples.ts';
+import { createMonitor } from '../../../src/model/monitor.ts';
 import { createShape } from '../../../src/model/sample/metric-set.ts';
 import type { MetricsSample } from '../../../src/model/sample/sample.ts';
 import type { MemberView } from '../../../src/model/view/view.ts';
 import { overlays } from '../../../src/ui/overlays/overlays.tsx';
 import type { OverlayProps } from '../../../src/ui/overlays/page.ts';
-import {
-  defaultUiState,
-  makePaneMember,
-  makePaneReading,
-  makePaneView,
-  makeSlowDiskView,
-  toScreenText,
-} from '../panes/fixtures.ts';
-import { makeOverlayHost, makeOverlayProps } from './fixtures.ts';
+import { defaultUiState, makePaneMember, makePaneReading, makePaneView, toScreenText } from '../panes/fixtures.ts';
+import { makeOverlayProps } from './fixtures.ts';
 
 const renderDetail = (given: Partial<OverlayProps>) =>
   toScreenText(overlays.detail(makeOverlayProps({ rows: 80, ...given })));
@@ -36,9 +30,11 @@ test('quantiles and buckets cover the window', () => {
     return { seconds, members: { a: { id: '8e9e05c5', page } } };
   };
   const samples = [plan(0, 0), plan(2, 100), plan(4, 200)].map(makeSample);
-  const text = renderDetail({ host: makeOverlayHost(makeSlowDiskView(), samples) });
+  const monitor = createMonitor({ windowSeconds: 60 });
+  const text = renderDetail({ view: samples.map((sample) => monitor.push(sample)).at(-1) ?? expect.fail() });
   expect(text).toMatch(/WAL fsync {2}800 observations in 4s/);
-  expect(text).toMatch(/p50 1\.5 ms {2}p90 39 ms {2}p99 62 ms/);
+  expect(text).toMatch(/p50 2 ms {2}p90 39 ms {2}p99 62 ms/);
+  expect(text).toMatch(/WAL fsync p99 +62 ms/);
   expect(text).toMatch(/1 to 2 ms +400 {2}#+/);
   expect(text).not.toContain('64 to inf');
   expect(text).toContain('backend commit  no observations in the window');

@@ -10,6 +10,7 @@ import type { ClusterView, MemberView } from '../../../src/model/view/view.ts';
 import { measureWidth } from '../../../src/text/width.ts';
 import type { Line, PaneContext } from '../../../src/ui/pane.ts';
 import { initialState } from '../../../src/ui/state.ts';
+import { toHistogram } from '../fake-monitor.ts';
 
 export const defaultUiState = initialState;
 
@@ -83,6 +84,8 @@ export function makeTrend(values: readonly (number | undefined)[], failed: reado
     return {
       startAt: viewTimeMs - request.columns * request.secondsPerColumn * 1000,
       values: visible,
+      means: visible,
+      histograms: visible.map(toHistogram),
       failed: visible.map((_, index) => failed.includes(index - visible.length)),
     };
   };

@@ -15,10 +15,10 @@ test("each member's bar shows when it was leader, and no bar means no leader", (
     { id: 'b', fromAt: viewTimeMs - 100_000, toAt: viewTimeMs },
   ];
   const shown = makePaneView(members, { watchedSeconds: 360, leader: { changes: 1, coveredSeconds: 360, spans } });
-  expect(toScreenText(drawLeaders(selectLeaders(makePaneContext({ view: shown, columns: 43 })))).split('\n')).toEqual([
+  expect(toScreenText(drawLeaders(selectLeaders(makePaneContext({ view: shown, columns: 45 })))).split('\n')).toEqual([
     'Leaders',
-    `cp-1   ${'#'.repeat(16)}`,
-    `cp-2   ${'#'.repeat(11).padStart(36)}`,
+    `cp-1     ${'#'.repeat(16)}`,
+    `cp-2     ${'#'.repeat(11).padStart(36)}`,
     'cp-3',
     expect.stringMatching(/^ +-5m +now$/),
   ]);

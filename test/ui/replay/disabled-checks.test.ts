@@ -18,6 +18,6 @@ test('a member that is marked for a disabled check is explained on the screen, i
   expect(screen).toMatch(/cp-\d: WAL fsync p99 \d+ ms \(threshold 10 ms\) +disabled/);
   const details = renderReplayScreen(monitor, 80, 24, { overlay: { kind: 'detail' }, selectedId: findSlow()?.id });
   expect(details).toMatch(/WAL fsync p99 \d+ ms \(threshold 10 ms\), but its check is disabled/);
-  expect(details).toMatch(/WAL fsync p99 +\d+ ms ! +[\d.]+ ms +10 ms +[▁-█]+/);
+  expect(details).toMatch(/WAL fsync p99 +\d+ ms ! +<?\d+ ms +10 ms +[▁-█]+/);
   expect(formatBriefReport(monitor.latest ?? blankView, { failOn: 'critical' })).toContain('2 checks are disabled');
 });

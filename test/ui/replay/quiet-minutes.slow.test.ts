@@ -42,25 +42,31 @@ describe('over five quiet minutes', () => {
     expect(table.filter((lines) => JSON.stringify(lines) !== JSON.stringify(table[0]))).toEqual([]);
   });
 
-  // When a column is full, all columns shift by one. Past columns never change otherwise.
+  // When a column is full, all columns shift by one. The scale of the sparklines is then fitted again, which can
+  // move a bar by `maxSteps`. Past columns never change otherwise.
   test.each([
-    ['sparklines', 4, 7, 21, 32, 9],
-    ['chart', 11, 15, 12, 80, 0],
-  ])('only the newest column of the %s changes until a new one begins', (_, top, bottom, left, right, minMoves) => {
-    const charts = frames.map((lines) => lines.slice(top, bottom).map((line) => line.padEnd(80).slice(left, right)));
-    const without = (rows: readonly string[], from: number, to: number) => rows.map((row) => row.slice(from, to));
-    const width = right - left;
-    let moves = 0;
-    for (const [index, next] of charts.entries()) {
-      const before = charts[index - 1];
-      if (before === undefined) continue;
-      const stays = JSON.stringify(without(before, 0, width - 1)) === JSON.stringify(without(next, 0, width - 1));
-      if (stays) continue;
-      moves += 1;
-      expect(without(next, 0, width - 2)).toEqual(without(before, 1, width - 1));
-    }
-    // A column covers at least five seconds.
-    expect(moves).toBeGreaterThanOrEqual(minMoves);
-    expect(moves).toBeLessThanOrEqual(61);
-  });
+    ['sparklines', 4, 7, 21, 32, 9, 1],
+    ['chart', 11, 15, 12, 80, 0, 0],
+  ])(
+    'only the newest column of the %s changes until a new one begins',
+    (_, top, bottom, left, right, minMoves, maxSteps) => {
+      const charts = frames.map((lines) => lines.slice(top, bottom).map((line) => line.padEnd(80).slice(left, right)));
+      const without = (rows: readonly string[], from: number, to: number) => rows.map((row) => row.slice(from, to));
+      const width = right - left;
+      let moves = 0;
+      for (const [index, next] of charts.entries()) {
+        const before = charts[index - 1];
+        if (before === undefined) continue;
+        const stays = JSON.stringify(without(before, 0, width - 1)) === JSON.stringify(without(next, 0, width - 1));
+        if (stays) continue;
+        moves += 1;
+        const [now, shifted] = [without(next, 0, width - 2).join(''), without(before, 1, width - 1).join('')];
+        const steps = [...now].map((_, column) => Math.abs(now.charCodeAt(column) - shifted.charCodeAt(column)));
+        expect(Math.max(...steps), `${now}\n${shifted}`).toBeLessThanOrEqual(maxSteps);
+      }
+      // A column covers at least five seconds.
+      expect(moves).toBeGreaterThanOrEqual(minMoves);
+      expect(moves).toBeLessThanOrEqual(61);
+    },
+  );
 });

@@ -56,7 +56,10 @@ export const slowDisk: CauseDefinition = {
  */
 function describeFsync({ readings: { walFsyncP99, backendCommitP99 }, latency }: MemberView): string | undefined {
   if (walFsyncP99.level !== 'ok' || latency?.judgments.walFsyncP99?.state === 'suspected') return undefined;
-  if (!findBreachedLevel(getShownValue(walFsyncP99) ?? 0, metricRegistry.walFsyncP99.levels ?? {})) return 'normal';
+  const { levels = {} } = metricRegistry.walFsyncP99;
+  const { value = 0 } = walFsyncP99;
+  const isNearThreshold = findBreachedLevel(usualFactor * value, levels) !== undefined;
+  if (!isNearThreshold || !findBreachedLevel(latency?.judgments.walFsyncP99?.current ?? value, levels)) return 'normal';
   return compareWithUsual(backendCommitP99, 'seconds') === undefined ? undefined : 'as usual';
 }
 

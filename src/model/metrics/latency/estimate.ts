@@ -1,16 +1,6 @@
-import type { BucketIncrease } from '../../history/increase.ts';
-import {
-  getCountError,
-  getShareAbove,
-  getTallyQuantile,
-  measureSurprise,
-  predictShareAbove,
-  type Tally,
-  tailShare,
-  tallyHistogram,
-} from './tally.ts';
+import { getCountError, getTallyQuantile, predictShareAbove, type Tally, tailShare } from './tally.ts';
 
-// The figures that are displayed. The p99 of a few dozen operations is their maximum, which says little about a disk.
+// Estimates for the judgment of a disk. The p99 of a few dozen operations is their maximum, which says little about it.
 
 /** A lower confidence bound for the p99. It approaches the plain p99 as the number of operations grows. */
 export function estimateP99(tally: Tally): number | undefined {
@@ -36,17 +26,4 @@ export function estimateCurrentP99(usual: Tally, recent: Tally): number | undefi
   // The past can have a fault that a short run has too few operations to rule out.
   const slowest = recent.bounds[recent.above.indexOf(0)] ?? Number.POSITIVE_INFINITY;
   return Math.min(estimateP99({ ...capped, above }) ?? 0, 2 * slowest);
-}
-
-/** Chance produces this about once in 150 periods. */
-const minSpikeSurprise = 5;
-
-/** Whether a period has more operations above `seconds` than the usual ones explain. */
-export function hasSpike(histogram: BucketIncrease, usual: Tally, seconds: number): boolean {
-  const period = tallyHistogram(histogram, 0, 0);
-  return period.bounds.some((bound, index) => {
-    if (bound < seconds || !period.above[index]) return false;
-    const surprise = measureSurprise(getShareAbove(period, index), predictShareAbove(usual, bound));
-    return period.total * surprise >= minSpikeSurprise;
-  });
 }

@@ -20,11 +20,9 @@ export type LatencyJudgment = {
   /** The disk is slow without a change, because its usual latency exceeds a limit. */
   readonly isUnfit: boolean;
   readonly lastSlowPeriod?: SlowPeriod | undefined;
-  /** For a disk: its p99 now, from enough operations to be steady. */
+  /** For a disk: an estimate of its p99 now. */
   readonly current?: number | undefined;
   readonly usual?: number | undefined;
-  /** For a disk: the operations from which `usual` was last computed. */
-  readonly baseline?: Tally | undefined;
   readonly usualMedian?: number | undefined;
   /** Whether the member's baseline or its disks account for a value above the warning threshold. */
   readonly isExcessExpected: boolean;
@@ -56,7 +54,6 @@ export function updateJudgment(last: LatencyJudgment | undefined, input: Judgmen
   const isCredible = entry.latency === 'disk' || baseline.seconds >= establishedSeconds;
   const usual = applyHysteresis(last?.usual, readValue(baseline, entry));
   const isUnfit = isUnfitDisk(input, last?.isUnfit || input.hasUnfitPeer);
-  const isBaselineStale = usual !== last?.usual || baseline.total > 2 * (last?.baseline?.total ?? 0);
   const judgment: LatencyJudgment = {
     state: getState(series, isUnfit),
     isUnfit,
@@ -64,7 +61,6 @@ export function updateJudgment(last: LatencyJudgment | undefined, input: Judgmen
     usual,
     ...(entry.latency === 'disk' && {
       current: applyHysteresis(last?.current, estimateCurrentP99(baseline, series.recent)),
-      baseline: isBaselineStale ? baseline : last?.baseline,
       usualMedian: applyHysteresis(last?.usualMedian, getTallyQuantile(baseline, 0.5)),
     }),
     isExcessExpected: diskDelays >= minDiskDelays || (isCredible && (usual ?? 0) > getWarning(entry) / 4),

@@ -1,4 +1,5 @@
 import { formatValue } from '../../../util/format.ts';
+import { defaultWindowSeconds } from '../../core/option-values.ts';
 import type { Reading } from '../../core/reading.ts';
 import { isBreached } from '../../core/severity.ts';
 import { timings } from '../../core/timings.ts';
@@ -46,29 +47,44 @@ function readSlowDisk({ query, levels }: MetricEntry, context: MetricContext, ju
   return { ...reading, usual, median: value && usualMedian ? { value, usual: usualMedian } : undefined };
 }
 
-/** The disk has long been this slow, so the value rests on its past too, unless it has become slower still. */
+/** The disk has long been this slow, so its level rests on its past too, unless it has become slower still. */
 function readUnfitDisk(entry: MetricEntry, context: MetricContext, judgment: LatencyJudgment): Reading {
   const { current = 0, usual = 0, lastSlowPeriod } = judgment;
   const reading = readSlowDisk(entry, context, judgment);
   const hasChanged = lastSlowPeriod?.toMono === undefined && compareWithUsual(reading, entry.unit) !== undefined;
   if (reading.value === undefined || (lastSlowPeriod && hasChanged)) return reading;
-  const value = Math.max(current, usual);
-  const level = findBreachedLevel(value, entry.levels ?? {})?.severity ?? 'warning';
-  return { ...reading, value, level, bucket: undefined, median: undefined };
+  const getLevel = (seconds: number) => findBreachedLevel(seconds, entry.levels ?? {})?.severity;
+  const longTerm = Math.max(current, usual);
+  const level = getLevel(longTerm) ?? 'warning';
+  const steady = readSteadyDisk(entry, context, judgment);
+  // An alert quotes the figure of the table, unless that would contradict its level.
+  const value = steady?.value !== undefined && getLevel(steady.value) === level ? steady.value : longTerm;
+  return { ...reading, value, level, steady, bucket: undefined, median: undefined };
 }
 
 /** The value leaves out a slow period that is over. */
-function readNormalDisk({ query, levels }: MetricEntry, context: MetricContext, judgment: LatencyJudgment): Reading {
-  const { state, standing, usual, current, lastSlowPeriod } = judgment;
+function readNormalDisk(entry: MetricEntry, context: MetricContext, judgment: LatencyJudgment): Reading {
+  const { state, standing, usual, lastSlowPeriod } = judgment;
   const period = lastSlowPeriod ? limitWindow(context, lastSlowPeriod.toMono, context.windowSeconds) : context;
-  const reading = withLevel(evaluateQuery(query, period), levels);
-  // A value far below the threshold needs no estimate.
-  if (reading.value === undefined || reading.value <= (levels?.warning ?? 0) / usualFactor) return reading;
-  if (reading.level === 'ok') return { ...reading, steady: current };
-  return { ...reading, level: state === 'normal' && standing ? 'ok' : 'unknown', usual, steady: current };
+  const reading = withLevel(evaluateQuery(entry.query, period), entry.levels);
+  if (reading.value === undefined) return reading;
+  const steady = readSteadyDisk(entry, context, judgment);
+  if (reading.level === 'ok') return { ...reading, steady };
+  return { ...reading, level: state === 'normal' && standing ? 'ok' : 'unknown', usual, steady };
 }
 
-function limitWindow(context: MetricContext, fromMono = 0, maxSeconds = 0): MetricContext {
+/** A quiet cluster has so few fsyncs in a minute that their p99 is nearly the slowest one. */
+const steadySeconds = 900;
+
+/** Returns undefined if the user has chosen the window. */
+function readSteadyDisk(entry: MetricEntry, context: MetricContext, judgment: LatencyJudgment): Reading | undefined {
+  if (context.windowSeconds !== defaultWindowSeconds) return undefined;
+  const period = limitWindow(context, judgment.lastSlowPeriod?.toMono, steadySeconds);
+  const reading = withLevel(evaluateQuery(entry.query, period), undefined);
+  return reading.value === undefined ? undefined : reading;
+}
+
+function limitWindow(context: MetricContext, fromMono = Number.NEGATIVE_INFINITY, maxSeconds = 0): MetricContext {
   const seconds = ((context.member.metrics ?? context.moment).mono - fromMono) / 1000;
   return { ...context, pageSpan: () => context.pageSpan({ exactly: Math.min(seconds, maxSeconds) }) };
 }

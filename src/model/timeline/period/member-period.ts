@@ -1,6 +1,8 @@
 import { findLastRestart, findOngoingEpisode, isDowntime } from '../../history/episodes/episodes.ts';
 import { getScrapeTime, hasRestartedBetween } from '../../history/episodes/process-start.ts';
+import type { BucketIncrease } from '../../history/increase.ts';
 import type { Moment } from '../../history/moment.ts';
+import { getPageSpanBetween } from '../../history/page-span.ts';
 import { shiftTimes } from '../../history/store/elapsed-time.ts';
 import { evaluateQuery } from '../../metrics/evaluate-query.ts';
 import { listSubqueries } from '../../metrics/query.ts';
@@ -21,6 +23,9 @@ export const latencyMetrics: readonly MetricId[] = [
 ];
 
 export const chartMetrics: readonly MetricId[] = ['writesPerSecond', 'walFsyncP99', 'backendCommitP99', 'dbSizeBytes'];
+
+/** The charts of these metrics are heatmaps. */
+export const heatmapMetrics: readonly MetricId[] = ['walFsyncP99', 'backendCommitP99'];
 
 /** The failures that a report counts, with the noun for each. */
 export const failureMetrics: ReadonlyMap<MetricId, string> = new Map([
@@ -44,9 +49,14 @@ export type MemberPeriod = {
   readonly failures: ReadonlyMap<MetricId, number>;
 };
 
-/** `add` returns the values of the member's series at that moment. */
+/** A member's series at one moment, by key. A histogram has the operations since the previous sample. */
+type MemberSeries = {
+  readonly values: readonly [string, number][];
+  readonly histograms: readonly [string, BucketIncrease][];
+};
+
 export type MemberAggregator = {
-  add(moment: Moment, view: ClusterView): [key: string, value: number][];
+  add(moment: Moment, view: ClusterView): MemberSeries;
   shiftClock(ms: number): void;
   result(): MemberPeriod;
 };
@@ -99,14 +109,27 @@ export function createMemberPeriod(id: string): MemberAggregator {
       const state = member && getPeriodState(moment, member);
       downtime.add(moment, state && state === 'down');
       if (member) label = getUniqueLabel(moment.sample.members, member);
-      if (!member || !state) return [];
+      if (!member || !state) return { values: [], histograms: [] };
       wasQueried = true;
       if (findLastRestart(moment, id)?.sampleNumber === moment.sampleNumber) restarts += 1;
       countFailures(moment, member);
-      return [[toMemberSeriesKey(id, 'state'), periodStateValues[state]], ...readValues(view)];
+      const values: MemberSeries['values'] = [
+        [toMemberSeriesKey(id, 'state'), periodStateValues[state]],
+        ...readValues(view),
+      ];
+      return { values, histograms: readHistograms(moment, member) };
     },
     result: () => ({ id, label, downtime: wasQueried ? downtime.result() : undefined, restarts, worst, failures }),
   };
+}
+
+function readHistograms(moment: Moment, member: MemberSample): MemberSeries['histograms'] {
+  const previous = moment.previous?.findLast((past) => past.member(member.id)?.metrics !== undefined);
+  const span = previous && getPageSpanBetween(previous, moment, member.id);
+  return heatmapMetrics.flatMap((metric): [string, BucketIncrease][] => {
+    const { buckets } = evaluateQuery(metricRegistry[metric].query, { moment, member, pageSpan: () => span });
+    return buckets ? [[toMemberSeriesKey(member.id, metric), buckets]] : [];
+  });
 }
 
 /** Returns undefined if the member could not be queried. */

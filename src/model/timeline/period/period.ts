@@ -1,7 +1,9 @@
+import type { BucketIncrease } from '../../history/increase.ts';
 import type { Moment } from '../../history/moment.ts';
 import type { NodeMaintenance } from '../../history/node-maintenance.ts';
 import { shiftTimes } from '../../history/store/elapsed-time.ts';
 import { getWritesState } from '../../history/write-availability.ts';
+import { addBuckets } from '../../metrics/quantile.ts';
 import { findReportedLeader } from '../../sample/raft-status.ts';
 import type { StateColor } from '../../summary/state-definition.ts';
 import { getBadge } from '../../summary/states.ts';
@@ -52,6 +54,8 @@ export type PeriodColumn = {
   readonly lastAt: number;
   readonly followsGap: boolean;
   readonly values: ReadonlyMap<string, number>;
+  /** The operations in the column, for the series that are heatmaps. */
+  readonly histograms: ReadonlyMap<string, BucketIncrease>;
 };
 
 /** The series of the state's color, as an index of `colorOrder`. */
@@ -120,8 +124,11 @@ export function createPeriod(since = Number.NEGATIVE_INFINITY): PeriodAggregator
       const { color } = getBadge(view);
       clientImpact.add(moment, color === 'red');
       for (const { id } of sample.members) members.getOrInsertComputed(id, () => createMemberPeriod(id));
-      const values = new Map([...members.values()].flatMap((member) => member.add(moment, view)));
-      columns.add(moment, values.set(colorKey, colorOrder.indexOf(color)));
+      const series = [...members.values()].map((member) => member.add(moment, view));
+      columns.add(moment, {
+        values: new Map(series.flatMap(({ values }) => values)).set(colorKey, colorOrder.indexOf(color)),
+        histograms: new Map(series.flatMap(({ histograms }) => histograms)),
+      });
       timeline.add(moment, view, [...members.keys()]);
       lastView = view;
     },
@@ -179,12 +186,12 @@ function createDownsampler() {
   const append = (column: PeriodColumn): void => {
     const last = columns.at(-1);
     if (last && Math.floor(last.at / widthMs) === Math.floor(column.at / widthMs))
-      columns.splice(-1, 1, mergeColumns(last, column));
+      columns.splice(-1, 1, mergePeriodColumns(last, column));
     else columns.push(column);
   };
   return {
-    add({ at, previous }: Moment, values: PeriodColumn['values']) {
-      append({ at, lastAt: at, followsGap: previous === undefined, values });
+    add({ at, previous }: Moment, series: Pick<PeriodColumn, 'values' | 'histograms'>) {
+      append({ at, lastAt: at, followsGap: previous === undefined, ...series });
       while (columns.length > maxPeriodColumns) {
         const narrow = columns;
         columns = [];
@@ -199,8 +206,13 @@ function createDownsampler() {
   };
 }
 
-function mergeColumns(first: PeriodColumn, second: PeriodColumn): PeriodColumn {
+export function mergePeriodColumns(first: PeriodColumn, second: PeriodColumn): PeriodColumn {
   const values = new Map(first.values);
   for (const [key, value] of second.values) values.set(key, Math.max(value, values.get(key) ?? value));
-  return { at: first.at, lastAt: second.lastAt, followsGap: first.followsGap || second.followsGap, values };
+  const histograms = new Map(first.histograms);
+  for (const [key, added] of second.histograms) {
+    const earlier = histograms.get(key);
+    histograms.set(key, (earlier && addBuckets(earlier, added)) ?? added);
+  }
+  return { at: first.at, lastAt: second.lastAt, followsGap: first.followsGap || second.followsGap, values, histograms };
 }
