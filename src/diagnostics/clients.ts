@@ -3,11 +3,21 @@ import { openHostWithProc } from '../collector/host/kernel-files.ts';
 import { listAdvice } from '../model/commands/log-advice.ts';
 import { isPresent } from '../model/core/step.ts';
 import { compareVersions } from '../model/sample/versions.ts';
+import { areLinesUsual } from '../model/summary/usual-lines.ts';
+import { type ReaderSource, toLogReaders } from '../model/view/readers.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import { formatBytes, formatInteger, formatSeconds, orDash, plural } from '../util/format.ts';
 import { sumBy } from '../util/math.ts';
+import { formatDayTime } from '../util/time.ts';
 import { describeClusterNow, describeUnloggedReads, summarizeApiServerGap } from './cluster-notes.ts';
-import { type Conclusion, createProgress, type Diagnostic, type EtcdLocation, type HostContext } from './diagnostic.ts';
+import {
+  type Conclusion,
+  concludeUnknown,
+  createProgress,
+  type Diagnostic,
+  type EtcdLocation,
+  type HostContext,
+} from './diagnostic.ts';
 import { type ClientConnection, listClientConnections } from './host/connections.ts';
 import {
   buildRejectionNotes,
@@ -39,12 +49,14 @@ import {
   toLogReadData,
 } from './server-log/read-summary.ts';
 import {
+  createReaderTally,
   createSlowRequestTally,
   parseSlowRequest,
   readLargeResponse,
   type SlowRequests,
+  toLineCounts,
 } from './server-log/slow-requests.ts';
-import { areLinesUsual } from './server-log/usual-lines.ts';
+import { buildReaderNotes, scrapeApiReaders, summarizeReaders, toReaderData } from './top-readers.ts';
 
 type SlowGroups = ReadonlyMap<string, SlowRequests>;
 
@@ -53,6 +65,7 @@ type ClientEvidence = {
   readonly byClient: SlowGroups;
   readonly byResource: SlowGroups;
   readonly apiServer: ApiServerSummary;
+  readonly readers: readonly ReaderSource[];
   readonly rejections: Rejections;
   readonly read: LogReadResult;
   readonly isSameCluster: boolean;
@@ -73,12 +86,13 @@ type LocalClientsData = LogReadData & {
   readonly clients: readonly ClientRow[];
   readonly resources: readonly (SlowRequests & { readonly name: string })[];
   readonly apiServer: ReturnType<typeof toApiServerData>;
+  readonly readers: ReturnType<typeof toReaderData>;
   readonly refused: Rejections['counted'];
   readonly refusedInLog: Rejections['logged'];
 };
 
 /** Away from etcd's host, only the metrics are available. */
-type ClientsData = LocalClientsData | Pick<LocalClientsData, 'refused'>;
+type ClientsData = LocalClientsData | Pick<LocalClientsData, 'refused' | 'readers'>;
 
 export const clientsDiagnostic: Diagnostic<ClientsData> = {
   id: 'clients',
@@ -86,12 +100,13 @@ export const clientsDiagnostic: Diagnostic<ClientsData> = {
   summary: 'list connected clients, and slow and rejected requests',
   effect: 'read',
   needs: 'host',
-  help: "Reads the connections to the client port from this host's kernel, and slow requests from the logs of etcd and the API server. Shows rejected requests from the metrics. Sends no request to etcd.",
+  help: "Reads the connections to the client port from this host's kernel, and slow requests from the logs of etcd and the API server. Shows rejected requests from the metrics. With a kubeconfig, it scrapes the API server for the top readers. Sends no request to etcd.",
   flags: ['--log-file', '--since'],
   examples: [['List the clients of the member on this host', 'sudo etcdoc diagnose clients']],
   hasNamedFiles: ({ log }) => log.files !== undefined,
   async *run(context) {
     const { location, signal } = context;
+    const scraping = scrapeApiReaders(context);
     yield createProgress(0, 1, 'listing connections');
     const allConnections = await listClientConnections(openHostWithProc(location.root), location, signal);
     if (signal.aborted) return undefined;
@@ -103,11 +118,13 @@ export const clientsDiagnostic: Diagnostic<ClientsData> = {
     // etcd logs a slow request when serving it and again when applying it, so these counts must not be added.
     const [served, applied] = [createSlowRequestTally(), createSlowRequestTally()];
     const apiServerLog = createApiServerLog(context);
+    const logReaders = createReaderTally();
     const slowLines = new Map<string, LineStats>();
     const addLine = (line: LogLine) => {
       rejected.add(line);
       const request = parseSlowRequest(line);
       if (request === undefined) return;
+      logReaders.add(request);
       const { from, method, seconds, bytes } = request;
       const kind = from === undefined ? 'applied' : 'served';
       const large = readLargeResponse(line) === undefined ? undefined : { count: 1, bytes, line };
@@ -121,25 +138,30 @@ export const clientsDiagnostic: Diagnostic<ClientsData> = {
     };
     const read = yield* readServerLog(context, { onLine: addLine, onTrace: apiServerLog.addLine });
     const apiServer = yield* apiServerLog.finish();
+    const apiReaders = await scraping;
     if (read === undefined || signal.aborted) return undefined;
+    const period = read.from === undefined ? 'all lines' : `since ${formatDayTime(read.from)}`;
+    const readers = [toLogReaders(logReaders.list(), period), ...apiReaders];
     const byResource = served.groups().size > 0 ? served.groups() : applied.groups();
     const isSameCluster = isLogFromCluster(read, context);
     const view = isSameCluster ? context.view : undefined;
     const rejections = { counted: view ? countRejections(view) : [], logged: rejected.groups() };
-    const evidence = { connections, byClient: byClient.groups(), byResource, apiServer, rejections, read };
-    const isUsual = (stats: LineStats) => areLinesUsual({ countedBy: 'slowApplyPerSecond' }, stats, view);
+    const evidence = { connections, byClient: byClient.groups(), byResource, apiServer, readers, rejections, read };
+    const isUsual = (stats: LineStats) => areLinesUsual(toLineCounts({ countedBy: 'slowApplyPerSecond' }, stats), view);
     const areSlowUsual = slowLines.size > 0 && [...slowLines.values()].every(isUsual);
     return conclude({ ...evidence, isSameCluster, areSlowUsual }, { ...context, view });
   },
-  runRemote(view, reason) {
+  async runRemote(context, reason) {
+    const { view } = context;
     const rejections = { counted: countRejections(view), logged: [] };
     const rejected = summarizeRejections(rejections, view);
-    if (rejected === undefined) return undefined;
+    const readers = await scrapeApiReaders(context);
+    if (rejected === undefined && readers.length === 0) return concludeUnknown(reason);
     return {
       verdict: 'unknown',
-      summary: `${rejected}; connections are unknown: ${reason}`,
-      notes: buildRejectionNotes(rejections, view),
-      data: { refused: rejections.counted },
+      summary: [rejected, summarizeReaders(readers), `connections are unknown: ${reason}`].filter(isPresent).join('; '),
+      notes: [...buildReaderNotes(readers), ...buildRejectionNotes(rejections, view)],
+      data: { refused: rejections.counted, readers: toReaderData(readers) },
     };
   },
 };
@@ -152,7 +174,8 @@ const formatClient = (address: string, process: string | undefined) =>
   process === undefined ? address : `${address} ${process}`;
 
 function conclude(evidence: ClientEvidence, { view, location, log }: HostContext): Conclusion<ClientsData> {
-  const { connections, byClient, byResource, apiServer, rejections, read, isSameCluster, areSlowUsual } = evidence;
+  const { connections, byClient, byResource, apiServer, readers, rejections, read, isSameCluster, areSlowUsual } =
+    evidence;
   const byName = Map.groupBy(connections ?? [], ({ from, process }) => formatClient(from.address, process?.name));
   const countConnections = (name: string) => byName.get(name)?.length ?? 0;
   const connected = [...byName.keys()].toSorted((a, b) => countConnections(b) - countConnections(a));
@@ -174,6 +197,7 @@ function conclude(evidence: ClientEvidence, { view, location, log }: HostContext
       summarizeRejections(rejections, view),
       read.lines === 0 ? explainEmptyLog(read) : summarizeSlowRequests(byClient, byResource),
       areSlowUsual && 'that is usual for this cluster',
+      summarizeReaders(readers),
       read.lines > 0 && missing,
       apiServerGap,
       ...apiServer.slow.slice(0, 1).map((top) => `most slow API server requests are ${formatApiRequest(top)}`),
@@ -199,6 +223,7 @@ function conclude(evidence: ClientEvidence, { view, location, log }: HostContext
         !canSeeProcesses(location.visibility) &&
         "Local clients are not named, because this pod cannot see the host's processes.",
       rows.length > maxRows && `${rows.length - maxRows} more clients are not shown.`,
+      ...buildReaderNotes(readers),
       ...[...byResource].slice(0, maxResources).map(describeResource),
       byResource.size > maxResources &&
         `-o json lists ${plural(byResource.size - maxResources, '# more resource')} with slow requests.`,
@@ -216,6 +241,7 @@ function conclude(evidence: ClientEvidence, { view, location, log }: HostContext
       clients: rows.map((row) => ({ ...row, slow: row.slow ?? null })),
       resources: [...byResource].map(([name, slow]) => ({ name, ...slow })),
       apiServer: toApiServerData(apiServer),
+      readers: toReaderData(readers),
       refused: rejections.counted,
       refusedInLog: rejections.logged,
       ...toLogReadData(read),

@@ -42,6 +42,7 @@ export type HostInput = {
   readonly view: ClusterView | undefined;
   readonly location: EtcdLocation;
   readonly log: LogSelection;
+  readonly kubernetes?: LocalConnection['kubernetes'];
   /** The value of --backups. */
   readonly backups?: string | undefined;
   readonly backupThresholds?: CheckThresholds | undefined;
@@ -180,8 +181,11 @@ type WriteRun<Needs, Context, Data> = {
   readonly run: Run<Context, Data>;
 };
 
-/** Gives a partial result if the monitored etcd was not found on this host. */
-type RunRemote<Data> = (view: ClusterView, reason: string) => Conclusion<Data> | undefined;
+/** Replaces the run if the monitored etcd was not found on this host. */
+type RunRemote<Data> = (
+  input: HostInput & { readonly view: ClusterView; readonly signal: AbortSignal },
+  reason: string,
+) => PendingConclusion<Data>;
 
 type HostReadOptions<Data> = {
   readonly getPrompt?: GetPrompt<HostInput>;

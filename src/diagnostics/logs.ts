@@ -8,6 +8,7 @@ import { createCommands } from '../model/commands/commands.ts';
 import { formatLogAdvice } from '../model/commands/log-advice.ts';
 import { isBreached } from '../model/core/severity.ts';
 import { addRemark, isPresent, type Step, toShortStep } from '../model/core/step.ts';
+import type { KnownLatency } from '../model/summary/usual-lines.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import { formatSeconds, orDash, plural } from '../util/format.ts';
 import { sumBy } from '../util/math.ts';
@@ -52,7 +53,6 @@ import {
 } from './server-log/read-summary.ts';
 import { overlappingStopsKind } from './server-log/restarts.ts';
 import { adviseOnStop } from './server-log/stops.ts';
-import type { KnownLatency } from './server-log/usual-lines.ts';
 
 const maxUnknownRows = 5;
 const maxExits = 20;

@@ -1,4 +1,5 @@
 import { canSeePath, detectVisibility, explainInvisible, hasNoAddress } from '../collector/discovery/visibility.ts';
+import { getOwnKubernetes } from '../collector/transport/connection.ts';
 import { parseEndpoint } from '../collector/transport/endpoint.ts';
 import { createMemberClients, type MemberClients } from '../collector/transport/member-clients.ts';
 import { findQueriedEtcd, type LocalConnection, toDataLocation } from '../collector/wal/local-connection.ts';
@@ -79,12 +80,21 @@ async function planRun<Data>(
   const view = options.view?.members.length ? options.view : undefined;
   if (diagnostic.needs === 'host') {
     const location = await locateEtcd(connection, view);
-    const input: HostInput = { view, location, log, backups, backupThresholds, verifySeconds: options.verifySeconds };
+    const input: HostInput = {
+      view,
+      location,
+      log,
+      kubernetes: getOwnKubernetes(connection),
+      backups,
+      backupThresholds,
+      verifySeconds: options.verifySeconds,
+    };
     const reader = diagnostic.effect === 'read' ? diagnostic : undefined;
     if (location.problem !== undefined && !reader?.hasNamedFiles?.(input)) {
-      const partial = view && reader?.runRemote?.(view, location.problem);
-      const result = Promise.resolve(partial ?? concludeUnknown(location.problem));
-      return { prompt: undefined, run: () => streamEvents(diagnostic, result) };
+      const { problem } = location;
+      const runRemote = (signal: AbortSignal) =>
+        (view && reader?.runRemote?.({ ...input, view, signal }, problem)) ?? Promise.resolve(concludeUnknown(problem));
+      return { prompt: undefined, run: (signal) => streamEvents(diagnostic, runRemote(signal)) };
     }
     const text = await diagnostic.getPrompt?.(input);
     const confirmed = text !== undefined;

@@ -1,6 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import { Box, renderToString } from 'ink';
 import { Fragment, type ReactElement } from 'react';
+import type { ReaderSource } from '../model/view/readers.ts';
 import { blankView } from '../model/view/view.ts';
 import { Chart } from './charts/chart.tsx';
 import { selectTimeAxis, TimeAxis } from './charts/time-axis.tsx';
@@ -20,7 +21,8 @@ import { Events, selectEvents } from './panes/events.tsx';
 import { Footer, selectFooter } from './panes/footer.tsx';
 import { Leaders, selectLeaders } from './panes/leaders.tsx';
 import { MaintenancePane, selectMaintenance } from './panes/maintenance.tsx';
-import { selectWriters, Writers } from './panes/writers.tsx';
+import { countReaderRows, Readers, selectReaders } from './panes/readers.tsx';
+import { countWriterRows, selectWriters, Writers } from './panes/writers.tsx';
 import { gutter, type Stack } from './stacks.ts';
 import type { PaneId } from './state.ts';
 import { blankLine } from './widgets/lines.tsx';
@@ -128,14 +130,18 @@ function PaneStack({ frame, stack: { columns, slots } }: FrameProps & { readonly
   );
 }
 
-function renderPane(pane: PaneId, context: PaneContext, { needs, figures }: Frame): ReactElement | undefined {
+function renderPane(pane: PaneId, context: PaneContext, { needs, figures, host }: Frame): ReactElement | undefined {
   switch (pane) {
     case 'cluster':
       return <Cluster {...selectCluster(context, figures)} />;
     case 'events':
       return <Events {...selectEvents(context)} />;
     case 'writers':
-      return <Writers {...selectWriters(context)} />;
+      return context.state.zoomed ? (
+        renderWritersAndReaders(context, host.readers())
+      ) : (
+        <Writers {...selectWriters(context)} />
+      );
     case 'may':
       return <MaintenancePane {...selectMaintenance(context)} />;
     case 'leaders':
@@ -146,3 +152,22 @@ function renderPane(pane: PaneId, context: PaneContext, { needs, figures }: Fram
     }
   }
 }
+
+/** Each list gets half of the rows, and those that the other one does not need. */
+function renderWritersAndReaders(context: PaneContext, sources: readonly ReaderSource[]): ReactElement {
+  const { rows } = context;
+  const readerRows = Math.min(
+    countReaderRows(sources),
+    Math.max(Math.ceil(rows / 2), rows - 1 - countWriterRows(context)),
+  );
+  if (sources.length === 0 || rows < minRowsForReaders) return <Writers {...selectWriters(context)} />;
+  return (
+    <>
+      <Writers {...selectWriters({ ...context, rows: Math.min(countWriterRows(context), rows - 1 - readerRows) })} />
+      {blankLine}
+      <Readers {...selectReaders({ ...context, rows: readerRows }, sources)} />
+    </>
+  );
+}
+
+const minRowsForReaders = 8;

@@ -6,7 +6,7 @@ import type { Host, Playback } from './host.ts';
 import { getViewSnippet } from './overlays/settings.ts';
 import type { UiAction } from './reduce/action.ts';
 import { parseTypedInterval } from './reduce/prompt.ts';
-import type { ActionRunState, UiState } from './state.ts';
+import { type ActionRunState, showsReaders, type UiState } from './state.ts';
 import { formatFamilyConfig, listFamilyRows } from './widgets/family-list.ts';
 
 /** The operations that effects can perform on the screen itself. */
@@ -107,7 +107,7 @@ type Task = {
   readonly cancel: () => void;
 };
 
-/** Starts, confirms and cancels diagnostics, actions and full metrics scrapes to match each state change. */
+/** Starts, confirms and cancels diagnostics, actions and the reads of open views to match each state change. */
 export function createTaskRunner(host: Host, tools: ScreenTools) {
   let diagnostic: Task | undefined;
   let action: Task | undefined;
@@ -118,6 +118,21 @@ export function createTaskRunner(host: Host, tools: ScreenTools) {
     if (after.kind !== 'metrics') return;
     const onError = (error: unknown) => tools.notify(errorMessage(error), 'warning');
     stopPages = host.watchMetricPages(() => tools.dispatch({ kind: 'pagesRead' }), onError);
+  };
+  let stopLog: (() => void) | undefined;
+  let stopReaders: (() => void) | undefined;
+  const onEvidence = () => tools.dispatch({ kind: 'evidenceRead' });
+  const syncEvidence = (before: UiState, after: UiState) => {
+    const [was, request] = [before, after].map(({ overlay }) =>
+      overlay.kind === 'serverLog' ? overlay.request : undefined,
+    );
+    if (was !== request) {
+      stopLog?.();
+      stopLog = request && host.watchServerLog(request, onEvidence);
+    }
+    if (showsReaders(after) === (stopReaders !== undefined)) return;
+    stopReaders?.();
+    stopReaders = showsReaders(after) ? host.watchReaders(onEvidence) : undefined;
   };
   const syncDiagnostic = ({ overlay: before }: UiState, { overlay: after }: UiState) => {
     if (after.kind === 'diagnostic' && before.kind !== 'diagnostic')
@@ -136,11 +151,14 @@ export function createTaskRunner(host: Host, tools: ScreenTools) {
       syncDiagnostic(before, after);
       syncAction(before, after);
       syncPages(before, after);
+      syncEvidence(before, after);
     },
     close(): void {
       diagnostic?.cancel();
       action?.cancel();
       stopPages?.();
+      stopLog?.();
+      stopReaders?.();
     },
   };
 }

@@ -5,6 +5,8 @@ import type { Message } from '../model/core/message.ts';
 import type { ActionId, ColorChoice, GlyphChoice } from '../model/core/option-values.ts';
 import type { MetricPages } from '../model/metrics/families.ts';
 import type { Monitor } from '../model/monitor.ts';
+import type { ReaderSource } from '../model/view/readers.ts';
+import type { ServerLogPage, ServerLogRequest } from '../model/view/server-log.ts';
 import type { JumpTime } from './state.ts';
 
 /** The screen's interface to the program, which does all its I/O. Promises resolve to a message for the status line. */
@@ -37,6 +39,12 @@ export type Host = {
   watchMetricPages(onChange: () => void, onError: (error: unknown) => void): () => void;
   /** Returns the latest metric families, or those of the paused sample. */
   metricPages(paused: number | undefined): MetricPages;
+  /** Reads the local member's log until the returned function is called. */
+  watchServerLog(request: ServerLogRequest, onChange: () => void): () => void;
+  serverLog(): ServerLogPage;
+  /** Reads etcd's log and the API server's metrics until the returned function is called. */
+  watchReaders(onChange: () => void): () => void;
+  readers(): readonly ReaderSource[];
   /** Why cluster actions are disabled and how to enable them. Undefined if they are enabled. */
   readonly actionsDisabledReason: string | undefined;
   /** Plans, confirms and runs an action. The signal stops it after the current step. */

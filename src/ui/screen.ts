@@ -4,7 +4,7 @@ import { createTaskRunner, performEffects, type ScreenTools } from './effects.ts
 import { buildFrame, type Frame } from './frame.ts';
 import { isStale } from './header/freshness.ts';
 import type { Host } from './host.ts';
-import { diagnosticLetters, familyKeys, findKeyBinding, logKeys } from './keys/keymap.ts';
+import { diagnosticLetters, familyKeys, findKeyBinding, logKeys, serverLogKeys } from './keys/keymap.ts';
 import { sanitizePaste, toTypedCharacter } from './keys/terminal-input.ts';
 import { computeLayout, listVisiblePanes } from './layout.ts';
 import { listSortColumns } from './members/columns.ts';
@@ -142,6 +142,7 @@ function resolveKey(key: string, state: UiState, host: Host, context: () => Redu
   if (overlay.kind === 'columns' && (key === 'space' || key === 'enter')) return { kind: 'toggleColumn' };
   if (overlay.kind === 'log' && logKeys.has(key)) return logKeys.get(key);
   if (overlay.kind === 'metrics' && familyKeys.has(key)) return familyKeys.get(key);
+  if (overlay.kind === 'serverLog' && serverLogKeys.has(key)) return serverLogKeys.get(key);
   if (overlay.kind === 'diagnostics') {
     const index = host.diagnostics.findIndex(({ id }) => diagnosticLetters.get(id) === key);
     if (index >= 0) return { kind: 'pickDiagnostic', index };
@@ -199,6 +200,7 @@ function toReducerContext(frame: Frame): ReducerContext {
     sortColumns: view ? listSortColumns(view, columns, state.columns, display) : ['name'],
     pageRows: Math.max(1, rows - 4),
     metricPages: state.overlay.kind === 'metrics' ? host.metricPages(state.paused) : undefined,
+    serverLog: state.overlay.kind === 'serverLog' ? host.serverLog() : undefined,
     diagnostics: host.diagnostics.map(({ id }) => id),
     actions: screenActions.map(({ id }) => id),
     advisedAction: findSuggestedAction(frame.diagnosis.do),

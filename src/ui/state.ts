@@ -5,6 +5,7 @@ import type { DiagnosticEvent } from '../model/core/diagnostic.ts';
 import type { ActionId } from '../model/core/option-values.ts';
 import type { AnyMetricId } from '../model/metrics/custom-metrics.ts';
 import type { AnyChart } from '../model/view/cause.ts';
+import type { ServerLogRequest } from '../model/view/server-log.ts';
 import type { paneIds } from '../model/view/view-options.ts';
 
 /** Chart panes are slots whose content depends on the current problem. */
@@ -79,7 +80,7 @@ export type ActionRunState = {
 
 export type PromptState = {
   readonly kind: 'prompt';
-  readonly purpose: 'mark' | 'filter' | 'family' | 'jump' | 'interval';
+  readonly purpose: 'mark' | 'filter' | 'family' | 'line' | 'jump' | 'interval';
   readonly text: string;
 };
 
@@ -98,12 +99,19 @@ export type MetricsOverlay = Omit<LogOverlay, 'kind'> & {
   readonly filter?: string | undefined;
 };
 
+export type ServerLogOverlay = Omit<MetricsOverlay, 'kind'> & {
+  readonly kind: 'serverLog';
+  readonly request: ServerLogRequest;
+};
+
+/** The lists whose rows expand. */
+export type ListOverlay = LogOverlay | MetricsOverlay | ServerLogOverlay;
+
 export type OverlayState =
   | { readonly kind: 'none' }
   | { readonly kind: 'actionRun' | 'detail' | 'advice' | 'view' }
   | { readonly kind: 'help'; readonly isSecondPage?: boolean }
-  | LogOverlay
-  | MetricsOverlay
+  | ListOverlay
   /** Menus. */
   | { readonly kind: 'actions' | 'columns' | 'diagnostics'; readonly cursor: number }
   /** The keys of one writer. */
@@ -138,8 +146,12 @@ export const initialState: UiState = {
   overlay: { kind: 'none' },
 };
 
-const canNestPrompt = (overlay: OverlayState): overlay is LogOverlay | MetricsOverlay =>
-  overlay.kind === 'log' || overlay.kind === 'metrics';
+const canNestPrompt = (overlay: OverlayState): overlay is ListOverlay =>
+  overlay.kind === 'log' || overlay.kind === 'metrics' || overlay.kind === 'serverLog';
+
+/** The zoomed writers pane also lists the readers. */
+export const showsReaders = ({ zoomed, focus, overlay }: UiState): boolean =>
+  zoomed && focus === 'writers' && (overlay.kind === 'none' || overlay.kind === 'prompt');
 
 export function getOpenPrompt({ overlay }: UiState): PromptState | undefined {
   if (overlay.kind === 'prompt') return overlay;

@@ -76,7 +76,7 @@ test('LANG=C: every byte is ASCII in overlays and zoomed charts too', async () =
 test.each([
   ['--glyphs block in a locale of C', ['--glyphs', 'block'], { LANG: 'C' }, /[▁▂▃▄▅▆▇█]/],
   ['--glyphs braille', ['--glyphs', 'braille'], {}, /[▁▂▃▄▅▆▇█]/],
-  ['--glyphs ascii', ['--glyphs', 'ascii'], {}, /cp-2 +follower +_+\++ +\d/],
+  ['--glyphs ascii', ['--glyphs', 'ascii'], {}, /cp-2 +follower +[_.-]+\+?\*+ +\d/],
 ] as const)('%s draws charts with those glyphs', async (_, args, env, expected) => {
   const terminal = await openReplay(resolveRecording('slow-disk'), args, { ...wide, env });
   expect(terminal.screen()).toMatch(expected);

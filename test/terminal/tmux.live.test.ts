@@ -49,7 +49,7 @@ async function startTmux() {
 test('in tmux: renders, handles keys and resizes, and restores the shell', async () => {
   const { tmux, shows, isLeft, startTop } = await startTmux();
   startTop();
-  await shows((text) => isReplayEndShown(text) && isFrameShown(text) && /▁/.test(text));
+  await shows((text) => isReplayEndShown(text) && isFrameShown(text) && /[▁-█]/.test(text));
   await isLeft('1 0 0');
 
   tmux('send-keys', '-t', 'top', 'j', 'Enter');

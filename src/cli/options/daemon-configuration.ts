@@ -69,7 +69,8 @@ export async function readDaemonConfig(
     kubernetes: usesKubernetes ? plan.kubernetes : undefined,
     daemons: resolvePeerDaemons(plan, startSettings),
   };
-  const enrich = autoDiagnose(0, toBackupWatch({ settings, thresholds }));
+  // No page or alert of the daemon quotes the log.
+  const enrich = autoDiagnose(0, toBackupWatch({ settings, thresholds }), false);
   const openFeed = createLiveFeed(createConnector(daemonPlan), settings.intervalSeconds, { enrich });
   const reload = () => readDaemonConfig(flags, { raw, plan, startSettings });
   return { settings, plan: daemonPlan, openFeed, thresholds, ignoredReasons, outputs, reload };

@@ -180,6 +180,11 @@ function toUrls(scheme: string, result: PromiseSettledResult<readonly SrvRecord[
 
 /** Adds the automatic diagnostics to a live feed. See `createAutoDiagnostics` for `waitMs`. */
 export const autoDiagnose =
-  (waitMs = 0, backups?: BackupWatch): OpenEnricher =>
+  (waitMs = 0, backups?: BackupWatch, summarizesLog = true): OpenEnricher =>
   async (connection) =>
-    (await import('../../diagnostics/auto/auto-diagnostics.ts')).createAutoDiagnostics(connection, waitMs, backups);
+    (await import('../../diagnostics/auto/auto-diagnostics.ts')).createAutoDiagnostics(
+      connection,
+      waitMs,
+      backups,
+      summarizesLog,
+    );

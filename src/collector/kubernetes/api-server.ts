@@ -8,12 +8,13 @@ import type { KubernetesAccess } from '../transport/connection.ts';
 import { createDeadlineErrors, EtcdError } from '../transport/etcd-error.ts';
 import { type ApiCredentials, getLogin } from './login.ts';
 
-/** A GET request. `permission` completes "is not allowed to ...". */
-type ApiRequest = { readonly path: string; readonly permission: string };
+/** A GET request. `permission` completes "is not allowed to ...". `origin` bypasses the load balancer. */
+type ApiRequest = { readonly path: string; readonly permission: string; readonly origin?: string | undefined };
 
 /** A read-only client of the Kubernetes API. Every call has a deadline, and rejects with an EtcdError. */
 export type ApiServer = {
   readonly getJson: (request: ApiRequest) => Promise<unknown>;
+  readonly getPage: (request: ApiRequest) => Promise<Buffer>;
   /** Calls `onCreate` before the first message can arrive. Returns the URL without its query. */
   readonly openWebSocket: (
     request: ApiRequest,
@@ -23,6 +24,7 @@ export type ApiServer = {
 };
 
 const maxBodyBytes = 32 * 1024 * 1024;
+const maxPageBytes = 128 * 1024 * 1024;
 const maxErrorBytes = 64 * 1024;
 const socketOptions = { perMessageDeflate: false, maxPayload: maxBodyBytes };
 
@@ -30,7 +32,7 @@ export function createApiServer(access: KubernetesAccess, timeoutMs: number, sto
   const login = getLogin(access);
 
   async function call<T>(request: ApiRequest, send: (attempt: Attempt) => Promise<T>): Promise<T> {
-    const credentials = await login.getCredentials();
+    const credentials = withOrigin(await login.getCredentials(), request.origin);
     const url = new URL(`${credentials.server}${request.path}`);
     const timeoutText = `the API server at ${url.host} did not respond within ${timeoutMs / 1000}s`;
     const { deadline, done } = startDeadline(timeoutMs, stop, createDeadlineErrors(timeoutText));
@@ -41,7 +43,7 @@ export function createApiServer(access: KubernetesAccess, timeoutMs: number, sto
       const failure = toApiError(error, url, credentials);
       // A denied request proves that the login works. It is kept, because a plugin cannot prompt a second time.
       const isRejected = failure.kind === 'auth' && failure.errorCode !== 'permission-denied';
-      if (isRejected || failure.kind === 'tls') login.invalidate();
+      if (request.origin === undefined && (isRejected || failure.kind === 'tls')) login.invalidate();
       throw failure;
     } finally {
       done();
@@ -50,8 +52,26 @@ export function createApiServer(access: KubernetesAccess, timeoutMs: number, sto
 
   return {
     getJson: (request) => call(request, requestJson),
+    getPage: (request) => call(request, (attempt) => requestBody(attempt, maxPageBytes)),
     openWebSocket: (request, protocol, onCreate) => call(request, (attempt) => upgrade(attempt, protocol, onCreate)),
   };
+}
+
+/** The credentials go to another address only if the kubeconfig's CA has certified it as an API server. */
+function withOrigin(credentials: ApiCredentials, origin: string | undefined): ApiCredentials {
+  if (origin === undefined) return credentials;
+  const { ca, cert, key, headers } = credentials.options;
+  if (ca === undefined) throw new EtcdError('tls', 'the kubeconfig has no CA');
+  const options = {
+    ca,
+    cert,
+    key,
+    headers,
+    servername: 'kubernetes.default.svc',
+    rejectUnauthorized: true,
+    agent: false,
+  };
+  return { ...credentials, server: origin, options };
 }
 
 type Attempt = ApiRequest & ApiCredentials & { readonly url: URL; readonly deadline: AbortSignal };
@@ -63,7 +83,7 @@ const toRequestOptions = ({ options }: Attempt): RequestOptions => ({
   headers: { ...(options.headers as Record<string, string>), 'user-agent': 'etcdoc' },
 });
 
-async function requestJson(attempt: Attempt): Promise<unknown> {
+async function requestBody(attempt: Attempt, maxBytes: number): Promise<Buffer> {
   const { url, deadline } = attempt;
   const response = await new Promise<IncomingMessage>((resolve, reject) => {
     const send = url.protocol === 'https:' ? requestHttps : requestHttp;
@@ -72,8 +92,13 @@ async function requestJson(attempt: Attempt): Promise<unknown> {
       .end();
   });
   if (response.statusCode !== 200) throw await explainStatus(response, attempt);
-  const body = tryParseJson(await readBody(response, maxBodyBytes));
-  if (body === undefined) throw new EtcdError('parse', `${url.host} did not respond like a Kubernetes API server`);
+  return readBody(response, maxBytes);
+}
+
+async function requestJson(attempt: Attempt): Promise<unknown> {
+  const body = tryParseJson((await requestBody(attempt, maxBodyBytes)).toString());
+  if (body === undefined)
+    throw new EtcdError('parse', `${attempt.url.host} did not respond like a Kubernetes API server`);
   return body;
 }
 
@@ -94,7 +119,7 @@ function upgrade(attempt: Attempt, protocol: string, onCreate: (socket: WebSocke
   });
 }
 
-async function readBody(response: IncomingMessage, maxBytes: number): Promise<string> {
+async function readBody(response: IncomingMessage, maxBytes: number): Promise<Buffer> {
   const chunks: Buffer[] = [];
   let bytes = 0;
   for await (const chunk of response as AsyncIterable<Buffer>) {
@@ -102,12 +127,12 @@ async function readBody(response: IncomingMessage, maxBytes: number): Promise<st
     if (bytes > maxBytes) throw new EtcdError('too-large', "the API server's response is too large");
     chunks.push(chunk);
   }
-  return Buffer.concat(chunks).toString();
+  return Buffer.concat(chunks);
 }
 
 async function explainStatus(response: IncomingMessage, attempt: Attempt): Promise<EtcdError> {
   const { statusCode } = response;
-  const body = await readBody(response, maxErrorBytes).catch(() => '');
+  const body = await readBody(response, maxErrorBytes).then(String, () => '');
   // Rancher passes a rejected token on as a user without a login, who is then denied.
   const isAnonymous = statusCode === 403 && /system:(?:unauthenticated|anonymous)/.test(body);
   if (statusCode === 401 || isAnonymous) return createLoginError(attempt);

@@ -19,9 +19,11 @@ import {
   type ClientComplaint,
   type EmptyStart,
   type LoggedExit,
+  type LoggedProblem,
   type LoggedRun,
   type LoggedRuns,
   type LoggedWarning,
+  type LogSummary,
   probeEvidence,
   type UnfinishedStart,
   type WarningFinding,
@@ -180,6 +182,27 @@ const complaint = z.object({
   isOwnError: z.boolean(),
 } satisfies FieldSchemas<ClientComplaint>);
 
+const loggedProblem = z.object({
+  kind: zText,
+  severity: z.enum(['critical', 'warning', 'info']),
+  text: zText,
+  name: zText,
+  count: zUnsigned,
+  recentCount: zUnsigned.optional(),
+  largeCount: zUnsigned.optional(),
+  lastAt: zTime.optional(),
+  lastStallAt: zTime.optional(),
+  longestSeconds: zSeconds.optional(),
+  countedBy: zText.optional(),
+  followsRestarts: z.boolean().optional(),
+} satisfies FieldSchemas<LoggedProblem>);
+
+const logSummary = z.object({
+  memberId: zText.optional(),
+  problems: z.array(loggedProblem).max(100),
+  isPartial: z.boolean().optional(),
+} satisfies FieldSchemas<LogSummary>);
+
 const emptyStart = z.object({ at: zTime, dataDir: zText } satisfies FieldSchemas<EmptyStart>);
 
 const walEvent = z.object({
@@ -220,6 +243,7 @@ export const autoDiagnosticsSchema = z.object({
   past: past.optional(),
   exits: z.array(exit).optional(),
   warnings: z.array(warning).optional(),
+  logSummary: logSummary.optional(),
   logError: zText.optional(),
   isPending: z.boolean().optional(),
   complaint: complaint.optional(),

@@ -92,6 +92,10 @@ export type TlsFiles = {
   readonly insecureSkipVerify?: boolean | undefined;
 };
 
+/** A kubeconfig that is merely on this host can be another cluster's, unless discovery found the etcd beside it. */
+export const getOwnKubernetes = ({ kubernetes, distribution }: Connection): KubernetesAccess | undefined =>
+  kubernetes?.isChosen || distribution !== undefined ? kubernetes : undefined;
+
 /** The default of etcdctl. */
 const defaultDialMs = 2000;
 

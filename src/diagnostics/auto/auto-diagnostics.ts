@@ -10,6 +10,7 @@ import { watchHistory } from './watch-history.ts';
 import { watchKeyspace } from './watch-keyspace.ts';
 import { watchLocalData } from './watch-local-data.ts';
 import { watchExits } from './watch-log.ts';
+import { watchLogSummary } from './watch-log-summary.ts';
 import { watchPast } from './watch-past.ts';
 import { watchProcesses } from './watch-processes.ts';
 import { watchSnapshotFiles } from './watch-snapshot-files.ts';
@@ -22,12 +23,18 @@ const timeoutMs = 10_000;
  * Runs cheap diagnostics in the background when a sample calls for them, and adds their results to later samples.
  * `waitMs` is for commands that exit after a few samples: each later sample waits that long from its start.
  */
-export function createAutoDiagnostics(baseConnection: LocalConnection, waitMs = 0, backups?: BackupWatch) {
+export function createAutoDiagnostics(
+  baseConnection: LocalConnection,
+  waitMs = 0,
+  backups?: BackupWatch,
+  summarizesLog = true,
+) {
   const { connection, findServers } = createLocalServers(baseConnection);
   const { distribution } = connection;
+  const logSummary = watchLogSummary(findServers);
   const watchers = [
     watchExits(findServers),
-    watchWarnings(findServers),
+    watchWarnings(findServers, logSummary.invalidate),
     watchProcesses(findServers, connection),
     watchClientLogs(findServers, connection),
     watchLocalData(findServers),
@@ -36,6 +43,7 @@ export function createAutoDiagnostics(baseConnection: LocalConnection, waitMs = 
     watchDiskHog(findServers),
     watchHistory(findServers, connection),
   ];
+  if (summarizesLog) watchers.push(logSummary);
   const closing = new AbortController();
   if (backups !== undefined) watchers.push(watchBackups(backups, connection, findServers, closing.signal));
   // Only the screen shows the snapshot files, so a command that waits for the watchers skips them.

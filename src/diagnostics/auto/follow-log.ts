@@ -18,22 +18,34 @@ export type LogFollower = {
   readonly isJournal: boolean;
 };
 
-const chunkBytes = 32 * 1024;
-/** The first read takes one chunk at each of these distances from the end, to cover a minute of a fast log too. */
-const firstDistances = [256, 128, 64, 32, 16, 8, 4, 3, 2, 1].map((chunks) => chunks * chunkBytes);
-/** A journal with more new lines than this is sampled, once for each step back in time. */
-const journalPart = { maxLines: 300, stepMs: 10_000 };
+/** Limits one read of a log. */
+export type FollowLimits = {
+  readonly chunkBytes: number;
+  /** The first read of a file takes one chunk at each of these distances from the end, in chunks. */
+  readonly firstDistances: readonly number[];
+  /** A journal with more new lines than this is sampled, once for each step back in time. */
+  readonly journalLines: number;
+};
+
+/** The distances cover a minute of a fast log too. */
+const samplingLimits: FollowLimits = {
+  chunkBytes: 32 * 1024,
+  firstDistances: [256, 128, 64, 32, 16, 8, 4, 3, 2, 1],
+  journalLines: 300,
+};
+const journalStepMs = 10_000;
 
 /** Follows the first location that has a log. `windowMs` is how far back the first read of a journal goes. */
 export async function openLogFollower(
   locations: readonly ServerLogLocation[],
   etcd: EtcdLocation,
   windowMs: number,
+  limits = samplingLimits,
 ): Promise<LogFollower | undefined> {
   for (const location of locations) {
-    if ('unit' in location) return followJournal(location.unit, etcd, windowMs);
+    if ('unit' in location) return followJournal(location.unit, etcd, windowMs, limits.journalLines);
     const path = await findNewestFile(location.files, etcd.root);
-    if (path !== undefined) return followFile(path);
+    if (path !== undefined) return followFile(path, limits);
   }
   return undefined;
 }
@@ -50,18 +62,18 @@ export async function findNewestFile(pattern: string, root: string): Promise<str
   return newest?.path;
 }
 
-function followFile(path: string): LogFollower {
+function followFile(path: string, { chunkBytes, firstDistances }: FollowLimits): LogFollower {
   let position: { readonly inode: number; readonly offset: number } | undefined;
   async function read(): Promise<readonly LogChunk[]> {
     const { ino, size } = await guardedFs.stat(path);
     const isSameFile = position?.inode === ino && position.offset <= size;
     let offset = isSameFile ? (position?.offset ?? 0) : 0;
     if (isSameFile && offset === size) return [];
-    const distances = position === undefined ? firstDistances : [chunkBytes];
+    const distances = position === undefined ? firstDistances : [1];
     using file = toDisposable(await guardedFs.open(path));
     const chunks: LogChunk[] = [];
     for (const distance of distances) {
-      const from = size - distance;
+      const from = size - distance * chunkBytes;
       if (from + chunkBytes <= offset) continue;
       // A chunk that adjoins the previous one starts at that one's unfinished line.
       const followsGap = from > offset + maxLineBytes;
@@ -80,10 +92,14 @@ function followFile(path: string): LogFollower {
 
 const maxLineBytes = 4096;
 
-async function followJournal(unit: string, etcd: EtcdLocation, windowMs: number): Promise<LogFollower | undefined> {
+async function followJournal(
+  unit: string,
+  etcd: EtcdLocation,
+  windowMs: number,
+  maxLines: number,
+): Promise<LogFollower | undefined> {
   const { hasJournal, readJournalPart } = await import('../../collector/host/read-journal.ts');
   if (!(await hasJournal(etcd.root, etcd.visibility))) return undefined;
-  const { maxLines, stepMs } = journalPart;
   let readUntil = 0;
 
   async function read(signal: AbortSignal): Promise<readonly LogChunk[]> {
@@ -96,7 +112,7 @@ async function followJournal(unit: string, etcd: EtcdLocation, windowMs: number)
       const { lines, isComplete } = await readJournalPart(unit, etcd.root, { since, until, maxLines }, signal);
       chunks.unshift({ text: `${lines.join('\n')}\n`, followsGap: !isComplete });
       if (isComplete || lines[0] === undefined) break;
-      until = Math.min(until - stepMs, Number.parseInt(lines[0], 10) * 1000);
+      until = Math.min(until - journalStepMs, Number.parseInt(lines[0], 10) * 1000);
     }
     readUntil = now;
     return chunks;

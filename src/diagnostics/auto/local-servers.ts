@@ -88,6 +88,6 @@ export function pickOwnServer(servers: readonly LocalServer[], { localEtcd }: Cl
   return own ?? (servers.length === 1 ? servers[0] : undefined);
 }
 
-/** Like `pickOwnServer`, but falls back to the first of several, so that a host's backups are still checked. */
-export const pickBackupServer = (servers: readonly LocalServer[], sample: ClusterSample): LocalServer | undefined =>
+/** Like `pickOwnServer`, but falls back to the first of several, so that a host's backups and log are still read. */
+export const pickAnyServer = (servers: readonly LocalServer[], sample: ClusterSample): LocalServer | undefined =>
   pickOwnServer(servers, sample) ?? servers[0];

@@ -228,7 +228,7 @@ async function resolveExitTime({ at, line, reports }: ServerExit, isAtEndOfFile:
 }
 
 /** If the log has member IDs, one must be this server's. Otherwise, the log's location must not be a guess. */
-function isOwnLog({ location, memberId }: LocalServer, { members }: LogReadResult): boolean {
+export function isOwnLog({ location, memberId }: LocalServer, { members }: LogReadResult): boolean {
   const ids = members.flatMap(({ writers }) => writers.flatMap(({ id }) => id ?? []));
   if (memberId !== undefined && ids.length > 0) return ids.includes(memberId);
   return getLogLocations(location) !== genericProfile.logs;

@@ -8,7 +8,7 @@ import type { RecordPoller } from '../backup/read-records.ts';
 import type { BackupScanner } from '../backup/scan-process.ts';
 import type { EtcdLocation } from '../diagnostic.ts';
 import type { FindServers, LocalServer } from './local-servers.ts';
-import { pickBackupServer } from './local-servers.ts';
+import { pickAnyServer } from './local-servers.ts';
 import type { Watcher } from './watcher.ts';
 
 export type BackupWatch = {
@@ -39,7 +39,7 @@ export function watchBackups(
     const { clusterId, members, unasked = [] } = sample;
     // A search reads all processes, so it is repeated only for a new cluster.
     if (local === undefined || (clusterId !== undefined && clusterId !== local.clusterId))
-      local = { clusterId, server: pickBackupServer(await findServers(sample), sample) };
+      local = { clusterId, server: pickAnyServer(await findServers(sample), sample) };
     const location: EtcdLocation = local.server?.location ?? { root: '/', clientPorts: [] };
     if (!isExplicit && !hasOwnBackupDirectory(location)) return undefined;
     scanner ??= (await import('../backup/scan-process.ts')).createBackupScanner(closing);

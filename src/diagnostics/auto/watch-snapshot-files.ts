@@ -3,7 +3,7 @@ import type { ClusterSample } from '../../model/sample/sample.ts';
 import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
 import type { FindServers } from './local-servers.ts';
-import { pickBackupServer } from './local-servers.ts';
+import { pickAnyServer } from './local-servers.ts';
 import type { Watcher } from './watcher.ts';
 
 const listEveryMs = 60_000;
@@ -32,7 +32,7 @@ export function watchSnapshotFiles(findServers: FindServers): Watcher {
 }
 
 async function findDirectory(findServers: FindServers, sample: ClusterSample): Promise<string | undefined> {
-  const server = pickBackupServer(await findServers(sample), sample);
+  const server = pickAnyServer(await findServers(sample), sample);
   if (server === undefined) return undefined;
   const { listBackupDirs, readBackupSettings } = await import('../backup/settings.ts');
   const settings = await runDeferredReads(() => readBackupSettings(server.location));

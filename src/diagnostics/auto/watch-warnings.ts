@@ -28,14 +28,19 @@ type FollowedLog = {
   /** A log whose location is a guess counts only once it has named the member. */
   isOwn: boolean;
   unparsed: string[];
+  /** Whether the last read had any warning, even a slow request. */
+  hasNews?: boolean;
   tally?: WarningTally;
   /** Undefined if the last read failed. */
   warnings?: readonly LoggedWarning[] | undefined;
   error?: string | undefined;
 };
 
-/** Follows the log of each local etcd, and reports the warnings that it keeps repeating. */
-export function watchWarnings(findServers: FindServers): Watcher {
+/**
+ * Follows the log of each local etcd, and reports the warnings that it keeps repeating. `onNews` is called when a
+ * log has gained a warning, or a member has stopped or started.
+ */
+export function watchWarnings(findServers: FindServers, onNews: () => void = () => {}): Watcher {
   let servers: readonly LocalServer[] = [];
   let logs: readonly FollowedLog[] = [];
   let result: AutoDiagnostics | undefined;
@@ -69,12 +74,14 @@ export function watchWarnings(findServers: FindServers): Watcher {
       const isServing = ({ server }: FollowedLog) =>
         sample.members.some(({ id, status }) => id === server.memberId && status !== undefined);
       const hasChanged = describeRuns(sample, servers) !== searchedFor;
+      const isFirst = searchedFor === undefined;
       if (hasChanged) servers = await findServers(sample);
       searchedFor = describeRuns(sample, servers);
       if (hasChanged || logs.length === 0 || logs.some((log) => !log.warnings || !isServing(log)))
         logs = await openLogs();
       const waits: number[] = [];
       for (const log of logs) waits.push(pickDelay(log, await readWarnings(log, signal), isServing(log)));
+      if (!isFirst && (hasChanged || logs.some(({ hasNews }) => hasNews))) onNews();
       waitMs = Math.min(delayMs.journal, ...waits);
       result = summarize(logs);
     },
@@ -107,6 +114,7 @@ async function readWarnings(log: FollowedLog, signal: AbortSignal): Promise<numb
     log.error = shorten(error instanceof AdvisedError ? error.problem.text : error.message);
     return undefined;
   });
+  log.hasNews = chunks?.some(({ text }) => text.search(warningMark) >= 0) === true;
   let count = 0;
   for (const { text, followsGap } of chunks ?? []) {
     log.isOwn ||= memberId !== undefined && text.includes(memberId);

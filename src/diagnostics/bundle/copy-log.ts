@@ -130,7 +130,7 @@ function formatRuntimeReport({ source, exitCode, kind, at }: ExitReport): string
 }
 
 /** The formatter returns undefined for a line that the log analysis does not use, such as most of K3s's. */
-function createRecordFormatter(name: string, location: EtcdLocation, program?: string) {
+export function createRecordFormatter(name: string, location: EtcdLocation, program?: string) {
   const units = getLogLocations(location).flatMap((source) => ('unit' in source ? source.unit : []));
   const readClientLine = createClientLineReader(name);
   const defaultApp = program ?? (location.distribution === 'k3s' ? 'k3s' : undefined);

@@ -3,6 +3,7 @@ import { describeProbe } from '../../model/commands/exit-advice.ts';
 import type { LogAdviceId } from '../../model/commands/log-advice.ts';
 import type { Level, Severity } from '../../model/core/severity.ts';
 import { findLoggedLoop } from '../../model/history/episodes/crash-loop.ts';
+import { areLinesUsual, type KnownLatency } from '../../model/summary/usual-lines.ts';
 import { formatDuration, formatSeconds, joinLabels } from '../../util/format.ts';
 import { joinFirstFew } from '../../util/strings.ts';
 import { formatDayTime } from '../../util/time.ts';
@@ -22,9 +23,8 @@ import { type RankedRow, rankRows } from './rank.ts';
 import type { LogReadResult } from './read.ts';
 import { explainEmptyLog, isNearLogEnd, recentLogLabel, summarizeLogGaps } from './read-summary.ts';
 import { describeRestarts, overlappingStopsKind } from './restarts.ts';
-import { describeLargeResponses } from './slow-requests.ts';
+import { describeLargeResponses, toLineCounts } from './slow-requests.ts';
 import { describeStop } from './stops.ts';
-import { areLinesUsual, type KnownLatency } from './usual-lines.ts';
 
 /** One kind of message, with its assessment. */
 export type LogSummaryRow = RankedRow & {
@@ -85,7 +85,7 @@ export function buildLogRows(
       byMember: byMember.toSorted((a, b) => b.count - a.count),
       ...describeRow(pattern, stats, formatScope(byMember)),
     };
-    if (areLinesUsual(pattern, stats, latency)) return { ...row, severity: 'info', isUsual: true };
+    if (areLinesUsual(toLineCounts(pattern, stats), latency)) return { ...row, severity: 'info', isUsual: true };
     if (pattern === noLeaderPattern && loss !== undefined) {
       const scope = formatScope(losses.map(({ member }) => member));
       return { ...row, severity: 'critical', ...describeQuorumLoss(loss, scope, members) };
@@ -93,7 +93,8 @@ export function buildLogRows(
     if (stats.example.quotedIn !== undefined) return { ...row, description: describeQuote(row) };
     if (stats.exits?.hasRecovered !== undefined) return withRecovery(row, stats.exits);
     const large = describeLargeResponses(stats);
-    if (large !== undefined) return { ...row, description: `${row.description}: ${large}`, advice: 'large-responses' };
+    if (large !== undefined)
+      return { ...row, description: `${row.description}: ${large.text}`, advice: 'large-responses' };
     return withRestarts(row, members, end, formatScope);
   });
   const ranked = rankRows(rows);

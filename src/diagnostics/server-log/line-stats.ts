@@ -1,3 +1,4 @@
+import { recentCountSeconds } from '../../model/summary/usual-lines.ts';
 import { quoteLogText } from '../../text/redact-log.ts';
 import { getMessageWithError } from './format-line.ts';
 import type { LogLine } from './parse/log-entry.ts';
@@ -21,8 +22,6 @@ export type LineStats = {
   /** How many of the lines were about a large response, and the largest one. */
   readonly large?: { readonly count: number; readonly bytes: number; readonly line: LogLine } | undefined;
 };
-
-export const recentCountSeconds = 900;
 
 /** How many of the lines were exits, and the reason for the last one. */
 type ExitStats = {

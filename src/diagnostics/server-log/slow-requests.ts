@@ -1,10 +1,13 @@
 import { parseKeyScope } from '../../collector/etcd-files/keys.ts';
+import type { LineCounts } from '../../model/sample/log-sample.ts';
+import type { ReaderRow } from '../../model/view/readers.ts';
 import { shorten } from '../../text/shorten.ts';
 import { dropLightestEntries, incrementCount } from '../../util/collections.ts';
 import { parseDuration } from '../../util/duration.ts';
 import { formatBytes, formatInteger } from '../../util/format.ts';
 import type { LineStats } from './line-stats.ts';
 import type { LogLine } from './parse/log-entry.ts';
+import type { LogKind } from './patterns/log-pattern.ts';
 
 /** A slow request from etcd's server log. */
 export type LoggedRequest = {
@@ -61,13 +64,27 @@ export function readLargeResponse({ fields, message }: LogLine): number | undefi
   return size !== undefined && size.length >= 7 ? Number(size) || undefined : undefined;
 }
 
-/** Names the largest response, unless such responses are too rare to explain the slow requests. */
-export function describeLargeResponses({ count, large, example }: LineStats): string | undefined {
-  if (large === undefined || (large.count < count / 2 && readLargeResponse(example) === undefined)) return undefined;
+/** Returns undefined if large responses are too rare to explain the slow requests. */
+function findLargeResponses({ count, large, example }: LineStats): LineStats['large'] {
+  return large && (large.count >= count / 2 || readLargeResponse(example) !== undefined) ? large : undefined;
+}
+
+/** Names the largest response. `brief` has its resource, but no key. */
+export function describeLargeResponses(
+  stats: LineStats,
+): { readonly text: string; readonly brief: string } | undefined {
+  const large = findLargeResponses(stats);
+  if (large === undefined) return undefined;
   const { resource = 'no key', key, count: keys = 0 } = parseSlowRequest(large.line) ?? {};
-  const share = large.count === count ? 'large responses' : `${formatInteger(large.count)} with large responses`;
+  const share = large.count === stats.count ? 'large responses' : `${formatInteger(large.count)} with large responses`;
   const range = keys > 1 ? `${formatInteger(keys)} keys from ${key}` : key;
-  return `${share}, up to ${formatBytes(large.bytes)} for ${resource}${key === undefined ? '' : ` (${range})`}`;
+  const size = `up to ${formatBytes(large.bytes)} for ${resource}`;
+  return { text: `${share}, ${size}${key === undefined ? '' : ` (${range})`}`, brief: `large responses, ${size}` };
+}
+
+export function toLineCounts({ countedBy }: Pick<LogKind, 'countedBy'>, stats: LineStats): LineCounts {
+  const { count, recentCount, lastStallAt } = stats;
+  return { count, recentCount, lastStallAt, countedBy, largeCount: findLargeResponses(stats)?.count };
 }
 
 /** Since 3.5, etcd logs the total time for serving a request. */
@@ -143,6 +160,25 @@ export function createSlowRequestTally() {
           .toSorted(([, a], [, b]) => b.count - a.count)
           .map(([name, { kinds, ...sums }]) => [name, { ...sums, mostly: pickMostFrequent(kinds) }]),
       ),
+  };
+}
+
+/** Sums the logged reads by resource. */
+export function createReaderTally() {
+  // etcd logs a slow read when serving it and again when applying it, so these sums must not be added.
+  const [served, applied] = [new Map<string, ReaderRow>(), new Map<string, ReaderRow>()];
+  return {
+    add({ from, method, resource = 'no key', seconds, bytes }: LoggedRequest): void {
+      if (method !== 'Range') return;
+      const rows = from === undefined ? applied : served;
+      const row = rows.get(resource) ?? { resource, count: 0, bytes: 0, seconds: 0 };
+      rows.set(resource, { resource, count: row.count + 1, bytes: row.bytes + bytes, seconds: row.seconds + seconds });
+      dropLightestEntries(rows, maxKindsPerGroup, (other) => other.bytes);
+    },
+    list(): readonly ReaderRow[] {
+      const larger = [...served.values()].filter(({ resource, bytes }) => bytes > (applied.get(resource)?.bytes ?? -1));
+      return [...new Map([...applied, ...larger.map((row) => [row.resource, row] as const)]).values()];
+    },
   };
 }
 

@@ -1,5 +1,12 @@
 import type { BackupSample } from './backup-sample.ts';
-import type { ClientComplaint, EmptyStart, LoggedExit, LoggedWarning, UnfinishedStart } from './log-sample.ts';
+import type {
+  ClientComplaint,
+  EmptyStart,
+  LoggedExit,
+  LoggedWarning,
+  LogSummary,
+  UnfinishedStart,
+} from './log-sample.ts';
 import type { UnusualStart } from './next-start.ts';
 import type { PastSample } from './past-sample.ts';
 
@@ -11,6 +18,7 @@ export type AutoDiagnostics = {
   readonly exits?: readonly LoggedExit[] | undefined;
   /** The repeated warnings of each running local etcd, the most important first. Empty if its log has none. */
   readonly warnings?: readonly LoggedWarning[] | undefined;
+  readonly logSummary?: LogSummary | undefined;
   /** Why the log of a local etcd could not be read. */
   readonly logError?: string | undefined;
   /** A read that can change the diagnosis has not finished. */

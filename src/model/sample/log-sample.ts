@@ -91,6 +91,40 @@ export type WarningFinding = {
   readonly periods: number;
 };
 
+/** The problems that `diagnose logs` finds in the last 15 minutes of a local member's log, in its order. */
+export type LogSummary = {
+  readonly memberId?: string | undefined;
+  readonly problems: readonly LoggedProblem[];
+  /** Only a part of that period was read, so the counts are lower bounds. */
+  readonly isPartial?: boolean | undefined;
+};
+
+/** How often one kind of line was logged. */
+export type LineCounts = {
+  readonly count: number;
+  /** The count in which older lines weigh less. Defaults to `count`. */
+  readonly recentCount?: number | undefined;
+  /** The last line about a delay of at least a second, or about a request that failed. */
+  readonly lastStallAt?: number | undefined;
+  /** The lines about a large response. It is set only if they explain the slow requests. */
+  readonly largeCount?: number | undefined;
+  /** The metric whose usual rate shows how many of these lines are normal. */
+  readonly countedBy?: string | undefined;
+};
+
+/** The texts name resources, but no keys. */
+export type LoggedProblem = LineCounts & {
+  /** The id of the log pattern. */
+  readonly kind: string;
+  readonly severity: Severity;
+  readonly text: string;
+  readonly name: string;
+  readonly lastAt?: number | undefined;
+  readonly longestSeconds?: number | undefined;
+  /** Every planned restart of a peer causes such lines, and a check measures the same. */
+  readonly followsRestarts?: boolean | undefined;
+};
+
 export type UnfinishedStart = LoggedAdvice & {
   readonly memberId?: string | undefined;
   /** When the process started. */

@@ -124,6 +124,7 @@ export function deriveFacts(moment: Moment, windowSeconds: number, options: Read
     lockProgress: moment.changes('lock').at(-1)?.value,
     lockProblem: sample.lockProblem,
     backups: sample.diagnostics?.backups,
+    logSummary: sample.diagnostics?.logSummary,
     snapshotFileAt: sample.diagnostics?.snapshotFileAt,
     certificates: sample.certificates,
     backupThresholds: getBackupThresholds(thresholds),

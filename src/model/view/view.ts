@@ -17,6 +17,7 @@ import type { Access } from '../sample/access.ts';
 import type { RaisedAlarm } from '../sample/alarms.ts';
 import type { BackupSample } from '../sample/backup-sample.ts';
 import type { LockProblem, MaintenanceLock } from '../sample/lock-sample.ts';
+import type { LogSummary } from '../sample/log-sample.ts';
 import type {
   CertificateSample,
   EndpointSample,
@@ -104,6 +105,7 @@ export type ClusterView = {
   readonly backups?: BackupSample | undefined;
   /** See `AutoDiagnostics`. */
   readonly snapshotFileAt?: number | undefined;
+  readonly logSummary?: LogSummary | undefined;
   /** The certificates in local files. Each member's sample has those that it serves. */
   readonly certificates?: readonly CertificateSample[] | undefined;
   readonly explicitEndpoints?: readonly string[] | undefined;

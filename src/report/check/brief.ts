@@ -4,6 +4,7 @@ import { sortBySeverity } from '../../model/core/severity.ts';
 import { isPresent } from '../../model/core/step.ts';
 import { formatSignal } from '../../model/maintenance/signal.ts';
 import { type Diagnosis, getDiagnosis } from '../../model/summary/diagnosis.ts';
+import { describeLog } from '../../model/summary/log-notice.ts';
 import { adviseOnMissingMetrics } from '../../model/summary/metrics-hint.ts';
 import { listRecentEntries } from '../../model/summary/recent-past.ts';
 import { getBadge } from '../../model/summary/states.ts';
@@ -78,6 +79,7 @@ export function buildBrief(view: ClusterView, options: ReportOptions): Brief {
     steps,
     createListBlock(2, [4], [dont], "don't "),
     table,
+    createListBlock(4, [4.5], [describeLog(view)?.text], 'log   '),
     createListBlock(4, [7.5], [describeLargeReads(view, diagnosis), describeMainWriter(view)], 'load  '),
     createListBlock(4, [5.1], also, 'also  '),
     createListBlock(4, [5.2, 7.2], listPastEvents(view), 'past  '),

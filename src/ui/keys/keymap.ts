@@ -183,9 +183,10 @@ const memberKeys: readonly KeyBinding[] = [
   { keys: ['f'], help: 'choose columns', action: openOverlay({ kind: 'columns', cursor: 0 }) },
   {
     keys: ['W'],
-    summary: 'top writers',
-    help: "zoom the writers pane; s sorts, / filters, Enter lists a writer's keys",
+    summary: 'writers and readers',
+    help: "show the top writers and readers; s sorts, / filters, Enter lists a writer's keys",
     action: { kind: 'zoomPane', pane: 'writers' },
+    guard: requireSample,
   },
 ];
 
@@ -220,6 +221,13 @@ const eventKeys: readonly KeyBinding[] = [
     action: { kind: 'log' },
   },
   {
+    keys: ['E'],
+    summary: "etcd's log",
+    help: "open etcd's server log, at the selected event if there is one; / filters, Enter shows the whole line",
+    action: { kind: 'serverLog' },
+    guard: requireSample,
+  },
+  {
     keys: ['/'],
     summary: 'filter events',
     help: 'filter events, and members if there are more than seven',
@@ -227,7 +235,6 @@ const eventKeys: readonly KeyBinding[] = [
   },
   {
     keys: ['m'],
-    summary: 'mark this moment',
     help: 'add a mark to the events and the recording; type a name or just press Enter',
     action: openPrompt('mark'),
     guard: requireLive,
@@ -347,6 +354,12 @@ export const logKeys: ReadonlyMap<string, UiAction> = new Map([
 export const familyKeys: ReadonlyMap<string, UiAction> = new Map([
   ['enter', { kind: 'toggleFamily' }],
   ['/', { kind: 'filterFamilies' }],
+]);
+
+/** Overrides while the server log is open. */
+export const serverLogKeys: ReadonlyMap<string, UiAction> = new Map([
+  ['enter', { kind: 'toggleMessage' }],
+  ['/', { kind: 'filterMessages' }],
 ]);
 
 /** The letter that runs each diagnostic after `D`. These must not shadow the keys that move, copy or quit. */

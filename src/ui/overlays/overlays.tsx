@@ -10,6 +10,7 @@ import { drawEventLog } from './event-log.ts';
 import { drawHelp } from './help.ts';
 import { drawMetricsBrowser } from './metrics-browser.ts';
 import type { OverlayProps } from './page.ts';
+import { drawServerLog } from './server-log.ts';
 import { drawColumnMenu, drawViewSettings } from './settings.ts';
 import { drawWriterDetail } from './writer.ts';
 
@@ -31,6 +32,7 @@ export const overlays: Readonly<
   advice: drawFullAdvice,
   log: drawEventLog,
   metrics: drawMetricsBrowser,
+  serverLog: drawServerLog,
   writer: drawWriterDetail,
   columns: drawColumnMenu,
   diagnostics: drawDiagnosticMenu,

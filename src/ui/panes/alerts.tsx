@@ -4,6 +4,7 @@ import { findCause } from '../../model/causes/causes.ts';
 import { findCheck } from '../../model/checks/custom-thresholds.ts';
 import { listForms } from '../../model/core/message.ts';
 import { sortBySeverity } from '../../model/core/severity.ts';
+import { describeLog } from '../../model/summary/log-notice.ts';
 import { adviseOnMissingMetrics } from '../../model/summary/metrics-hint.ts';
 import { describeUsualLatency, isStanding } from '../../model/summary/standing.ts';
 import type { Finding } from '../../model/view/finding.ts';
@@ -11,7 +12,7 @@ import type { ClusterView } from '../../model/view/view.ts';
 import { measureWidth } from '../../text/width.ts';
 import { plural } from '../../util/format.ts';
 import { formatClock } from '../../util/time.ts';
-import { drawWriteRate, formatRate } from '../charts/rate-chart.tsx';
+import { drawWriteRate, formatRate, formatSentBytes } from '../charts/rate-chart.tsx';
 import { type Area, type Line, type PaneContext, pickArea, type Span, type Tone } from '../pane.ts';
 import { listBreachedReadings } from '../widgets/breached-readings.ts';
 import { Lines } from '../widgets/lines.tsx';
@@ -26,6 +27,8 @@ type AlertsProps = {
   readonly advice: Advice;
   /** How to get missing metrics. It takes a row that nothing else needs. */
   readonly hint?: string | undefined;
+  /** The headline of the server log, longest form first. It takes the last row, unless the first step needs that. */
+  readonly log?: readonly string[] | undefined;
 };
 
 type Breach = {
@@ -64,10 +67,11 @@ export function selectAlerts(context: PaneContext, showsRates: boolean): AlertsP
   else title.push(span(badge.label === 'UNKNOWN' ? 'unknown' : 'no threshold breached', 'dim'));
   if (view.disabledChecks?.length) title.push(span(`, ${plural(view.disabledChecks, '# check')} disabled`, 'dim'));
   if (showsRates && badge.level === 'ok' && breaches.length === 0) {
-    const reads = span(formatRate(view.totals.rangesPerSecond));
+    const reads = span(formatRate(view.totals.rangesPerSecond) + formatSentBytes(view));
     title.push(span('   Writes ', 'bold'), drawWriteRate(context), span('   Reads ', 'bold'), reads);
   }
-  return { area: pickArea(context), title, breaches, advice, hint: selectHint(context) };
+  const log = describeLog(view);
+  return { area: pickArea(context), title, breaches, advice, hint: selectHint(context), log: log && listForms(log) };
 }
 
 function selectHint({ view, columns, display }: PaneContext): string | undefined {
@@ -76,7 +80,15 @@ function selectHint({ view, columns, display }: PaneContext): string | undefined
   return forms.map((form) => sanitize(form, display)).find((form) => measureWidth(form) <= columns);
 }
 
-export function countAlertRows(context: PaneContext): { min: number; compact: number; full: number } {
+type AlertRows = { readonly min: number; readonly compact: number; readonly full: number };
+
+export function countAlertRows(context: PaneContext): AlertRows {
+  const { min, compact, full } = countBreachRows(context);
+  const log = Number(describeLog(context.view) !== undefined);
+  return { min, compact: compact + log, full: full + log };
+}
+
+function countBreachRows(context: PaneContext): AlertRows {
   const advice = selectAdvice(context);
   const { first, main, all } = countAdviceRows(advice, context);
   const groups = groupFindings(context);
@@ -197,11 +209,26 @@ function coversWords(text: string, other: string): boolean {
   return [...wanted].filter((word) => present.has(word)).length > 0.85 * wanted.size;
 }
 
+export function drawAlerts(props: AlertsProps): Line[] {
+  const { area, advice, log } = props;
+  if (log === undefined || area.rows < 2 + countAdviceRows(advice, area).first) return drawBreaches(props);
+  return [...drawBreaches({ ...props, area: { ...area, rows: area.rows - 1 } }), drawLogRow(log, area)];
+}
+
+function drawLogRow(forms: readonly string[], { columns, display }: Area): Line {
+  const label = span('log   ', 'dim');
+  const key = [span('   '), span('E', 'key'), span(' opens it', 'dim')];
+  const texts = forms.map((form) => sanitize(form, display));
+  const available = columns - measureSpans([label]);
+  const text = texts.find((form) => measureWidth(form) <= available) ?? texts.at(-1) ?? '';
+  return row(columns, [label, span(text), ...(measureWidth(text) + measureSpans(key) <= available ? key : [])]);
+}
+
 /**
  * Breaches get a line each if the main steps leave room. Otherwise they share the title line. The advice is about the
  * first one, so the others follow it.
  */
-export function drawAlerts({ area, title, breaches, advice, hint }: AlertsProps): Line[] {
+function drawBreaches({ area, title, breaches, advice, hint }: AlertsProps): Line[] {
   const draw = (rows: number, maxSteps?: number) => drawAdvice(advice, { ...area, rows }, maxSteps);
   const spare = area.rows - 1 - draw(area.rows - 1, mainSteps).length;
   if (spare < Math.min(maxBreachRows, breaches.length))

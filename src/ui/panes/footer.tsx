@@ -82,6 +82,7 @@ function listKeys({ state, host, diagnosis, view, columns }: Frame): readonly Ke
     ...when(host.actionsDisabledReason === undefined, ['X', 'act']),
     ...when(focus !== 'writers', ['Enter', enterLabel]),
     ['l', 'events'],
+    ['E', 'log'],
     ...when(isWide, ['W', 'writers']),
     ...when(paused === undefined, ['Space', 'pause']),
     ...when(paused === undefined && (isWide || isReplay), ['[ ]', 'rewind']),
@@ -124,6 +125,7 @@ const overlayKeys: Readonly<Record<Exclude<OverlayState['kind'], 'none'>, readon
   advice: [...scrollKeys, ['y', 'copy']],
   log: [back, ['Enter', 'open, close'], ['b', 'jump'], ['/', 'filter'], ['y', 'copy']],
   metrics: [back, ['Enter', 'series'], ['/', 'filter'], ['y', 'copy for config']],
+  serverLog: [back, ['Enter', 'whole line'], ['/', 'filter'], ['y', 'copy']],
   writer: scrollKeys,
   columns: [back, choose, ['Space', 'on, off, by width']],
   diagnostics: [back, choose, run, ['a-z', 'run by letter']],
@@ -151,6 +153,7 @@ const promptLabels: Readonly<Record<PromptState['purpose'], string>> = {
   mark: 'mark name (optional): ',
   filter: 'filter: ',
   family: 'filter by name or help: ',
+  line: 'filter: ',
   jump: 'jump to (14:01, -5m): ',
   interval: 'interval in seconds: ',
 };

@@ -53,6 +53,10 @@ export function getWritersPriority({ view, diagnosis: { badge, chart } }: PaneCo
   return badge.level !== 'ok' && writeCharts.has(chart) && isAllUp ? 'urgent' : 'normal';
 }
 
+/** The rows of the zoomed pane. They grow in steps, so that the readers below rarely move. */
+export const countWriterRows = ({ view, state }: PaneContext): number =>
+  4 * Math.ceil((3 + orderWriters(view, state).length) / 4);
+
 export function selectWriters(context: PaneContext): WritersProps {
   const { view, state, columns, rows, display } = context;
   const ordered = orderWriters(view, state);

@@ -4,6 +4,7 @@ import type { DiagnosticEvent } from '../../model/core/diagnostic.ts';
 import type { ActionId } from '../../model/core/option-values.ts';
 import type { SuggestedAction } from '../../model/core/step.ts';
 import type { MetricPages } from '../../model/metrics/families.ts';
+import type { ServerLogPage } from '../../model/view/server-log.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import type { PaneId, SortColumn, UiState } from '../state.ts';
 
@@ -32,6 +33,7 @@ export type UiAction =
   | { readonly kind: 'acknowledge' | 'ongoingOnly' }
   | { readonly kind: 'toggleEntry' | 'jumpToEntry' | 'filterLog' }
   | { readonly kind: 'toggleFamily' | 'filterFamilies' | 'pagesRead' }
+  | { readonly kind: 'serverLog' | 'toggleMessage' | 'filterMessages' | 'evidenceRead' }
   | { readonly kind: 'match'; readonly by: 1 | -1 }
   | { readonly kind: 'message'; readonly message: NonNullable<UiState['message']> }
   | { readonly kind: 'diagnosticEvent'; readonly id: string; readonly event: DiagnosticEvent }
@@ -64,6 +66,8 @@ export type ReducerContext = {
   readonly pageRows: number;
   /** Set while the metrics browser is open. */
   readonly metricPages?: MetricPages | undefined;
+  /** Set while the server log is open. */
+  readonly serverLog?: ServerLogPage | undefined;
   /** Diagnostic ids in menu order. */
   readonly diagnostics: readonly string[];
   /** Cluster action ids in menu order. */

@@ -5,6 +5,7 @@ import { panes } from '../pane.ts';
 import { type PaneId, type UiState, withMessage, withOverlay } from '../state.ts';
 import type { Motion, ReducerContext, Reducers } from './action.ts';
 import { moveFamilyCursor, moveLogCursor } from './expandable-lists.ts';
+import { moveMessageCursor } from './server-log.ts';
 
 export const navigationReducers: Reducers = {
   move: (state, { by }, context) => move(state, by, context),
@@ -38,6 +39,7 @@ function move(state: UiState, by: Motion, context: ReducerContext): UiState {
   const step = (index: number, count: number) => applyMotion(index, by, count, context.pageRows);
   if (overlay.kind === 'log') return moveLogCursor(state, context, step);
   if (overlay.kind === 'metrics') return moveFamilyCursor(state, context, step);
+  if (overlay.kind === 'serverLog' && !overlay.expanded) return moveMessageCursor(state, context, step);
   if ('cursor' in overlay) {
     const counts = {
       columns: listAllColumns(context.view).length,

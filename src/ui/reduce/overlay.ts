@@ -13,6 +13,7 @@ import type { ReducerContext, Reducers } from './action.ts';
 import { openAction } from './action-run.ts';
 import { openEventLog, updateBrowser } from './expandable-lists.ts';
 import { listPanesHiddenByDigit, resumeLive } from './navigation.ts';
+import { updateServerLog } from './server-log.ts';
 
 const noOverlay = { kind: 'none' } as const;
 
@@ -105,6 +106,11 @@ function goBack(state: UiState, context: ReducerContext): UiState {
   if (getOpenPrompt(state)?.purpose === 'filter') return withPrompt({ ...state, filter: '' }, undefined);
   if (overlay.kind === 'metrics' && (overlay.prompt || overlay.filter))
     return updateBrowser(state, { prompt: undefined, filter: undefined });
+  if (overlay.kind === 'serverLog' && (overlay.expanded || overlay.prompt || overlay.filter))
+    return updateServerLog(
+      state,
+      overlay.expanded ? { expanded: undefined } : { prompt: undefined, filter: undefined },
+    );
   if (overlay.kind !== 'none') return { ...state, overlay: noOverlay };
   if (state.zoomed) return { ...state, zoomed: false };
   if (state.filter !== '') return { ...state, filter: '' };

@@ -2,6 +2,7 @@ import { getOpenPrompt, type PromptState, type UiState, withMessage, withPrompt 
 import type { ReducerContext, Reducers } from './action.ts';
 import { updateBrowser } from './expandable-lists.ts';
 import { jumpTo, parseJumpTime } from './jump.ts';
+import { updateServerLog } from './server-log.ts';
 
 const maxPromptLength = 200;
 const minIntervalSeconds = 0.5;
@@ -32,6 +33,8 @@ function submit(state: UiState, purpose: PromptState['purpose'], text: string, c
       return { ...state, filter: text, scroll: { ...state.scroll, events: 0 } };
     case 'family':
       return updateBrowser(state, { filter: text });
+    case 'line':
+      return updateServerLog(state, { filter: text });
     case 'jump': {
       // On a live screen, -5m means five minutes ago.
       const shownAt = context.isReplay || text.startsWith('+') ? context.view?.at : undefined;

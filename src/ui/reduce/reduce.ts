@@ -5,6 +5,7 @@ import { familyReducers, logReducers } from './expandable-lists.ts';
 import { navigationReducers, timeReducers } from './navigation.ts';
 import { diagnosticsReducers, overlayReducers } from './overlay.ts';
 import { promptReducers } from './prompt.ts';
+import { serverLogReducers } from './server-log.ts';
 import { viewReducers } from './view-settings.ts';
 
 const reducers: Reducers = {
@@ -16,6 +17,7 @@ const reducers: Reducers = {
   ...actionRunReducers,
   ...logReducers,
   ...familyReducers,
+  ...serverLogReducers,
   ...promptReducers,
   acknowledge(state, _, { view }) {
     const active = view?.alerts.filter(({ clearedAt }) => clearedAt === undefined) ?? [];
@@ -30,6 +32,6 @@ export function reduce(state: UiState, action: UiAction, context: ReducerContext
   // TypeScript cannot correlate the action's kind with its reducer.
   const reducer = reducers[action.kind] as ((...args: Parameters<typeof reduce>) => UiState) | undefined;
   const next = reducer?.(state, action, context) ?? state;
-  if (action.kind === 'focusDigit' || next.lastDigit === undefined) return next;
+  if (action.kind === 'focusDigit' || action.kind === 'evidenceRead' || next.lastDigit === undefined) return next;
   return { ...next, lastDigit: undefined };
 }

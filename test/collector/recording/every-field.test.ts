@@ -280,6 +280,26 @@ const sample: EveryField<ClusterSample> = {
   diagnostics: {
     isPending: true,
     isOnlyMember: true,
+    logSummary: {
+      memberId: 'a1',
+      isPartial: true,
+      problems: [
+        {
+          kind: 'slow-apply',
+          severity: 'warning',
+          text: 'slow apply 4 times',
+          name: 'slow apply',
+          count: 4,
+          recentCount: 3.5,
+          largeCount: 2,
+          lastAt: 5,
+          lastStallAt: 4,
+          longestSeconds: 1.5,
+          countedBy: 'slowApplyPerSecond',
+          followsRestarts: true,
+        },
+      ],
+    },
     emptyStart: { at: 1000, dataDir: '/var/lib/etcd' },
     complaint: {
       text: 'RKE2 exited',

@@ -8,8 +8,9 @@ import {
   toLogLine,
 } from '../../../src/diagnostics/server-log/line-stats.ts';
 import { matchLogPattern } from '../../../src/diagnostics/server-log/patterns/match-pattern.ts';
-import { areLinesUsual } from '../../../src/diagnostics/server-log/usual-lines.ts';
+import { toLineCounts } from '../../../src/diagnostics/server-log/slow-requests.ts';
 import { createMonitor, screenOptions } from '../../../src/model/monitor.ts';
+import { areLinesUsual } from '../../../src/model/summary/usual-lines.ts';
 import { simulateFieldCluster } from '../../model/field-cluster.ts';
 import { makeFakeContext, runToCompletion } from '../fake-context.ts';
 import { makeLogLine, makeTempDirectory } from '../log-files.ts';
@@ -34,11 +35,11 @@ test.each([
   ['a recent stall', log(1, 1, 3, 100), false],
   ['five minutes at ten times the rate', log(300, 1), false],
 ])('a day of slow applies at the usual rate, and %s', (_, others, isUsual) => {
-  expect(areLinesUsual(pattern, merge([...day, ...others]), monitor.latest)).toBe(isUsual);
+  expect(areLinesUsual(toLineCounts(pattern, merge([...day, ...others])), monitor.latest)).toBe(isUsual);
 });
 
 test('no line is usual without metrics', () => {
-  expect(areLinesUsual(pattern, merge(day), undefined)).toBe(false);
+  expect(areLinesUsual(toLineCounts(pattern, merge(day)), undefined)).toBe(false);
 });
 
 test.each([

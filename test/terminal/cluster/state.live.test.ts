@@ -24,7 +24,7 @@ test("a slow disk is marked only in its member's columns and chart", async () =>
     buildRowPattern(name, 'attention', '.* \\d+ ms! .* \\d+ ms! '),
     ...listOtherMembers(cluster, follower).map((other) => buildRowPattern(other.name, 'well', '[^!\\n]*$')),
     // The chart also uses the configured threshold.
-    new RegExp(`^WAL fsync p99 +${name}: \\d+ ms > 128 ms`, 'm'),
+    new RegExp(`^WAL fsync (mean|in ms) +${name}: p99 \\d+ ms > 128 ms`, 'm'),
   );
   await top.waitForEvents(buildEventPattern(name, 'attention'));
   await pressAll(top, [

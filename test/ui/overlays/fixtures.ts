@@ -11,11 +11,7 @@ const failOnCall = () => {
   throw new Error('an overlay must not call this host method');
 };
 
-export function makeOverlayHost(
-  view: ClusterView,
-  samples: readonly ClusterSample[] = [],
-  changes: Partial<Host> = {},
-): Host {
+function makeOverlayHost(view: ClusterView, samples: readonly ClusterSample[] = [], changes: Partial<Host> = {}): Host {
   const monitor = {
     ...makeFakeMonitor([view]),
     oldest: 0,
@@ -32,6 +28,10 @@ export function makeOverlayHost(
     setInterval: failOnCall,
     sampleNow: failOnCall,
     mark: failOnCall,
+    watchServerLog: () => () => undefined,
+    serverLog: () => ({ status: 'reading', lines: 0, messages: [], notes: [] }),
+    watchReaders: () => () => undefined,
+    readers: () => [],
     watchMetricPages: () => () => undefined,
     metricPages: () => buildMetricPages([], new Map(), []),
     actionsDisabledReason: undefined,

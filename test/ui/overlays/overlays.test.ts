@@ -25,6 +25,7 @@ const shown: readonly OpenOverlay[] = [
   { kind: 'columns', cursor: 3 },
   { kind: 'diagnostics', cursor: 1 },
   { kind: 'actions', cursor: 1 },
+  { kind: 'serverLog', request: {} },
   { kind: 'actionRun' },
   { kind: 'writer', resource: 'configmaps', writer: 'label-sync' },
   { kind: 'diagnostic', id: 'hashkv', events: [{ kind: 'progress', done: 1, total: 3, text: 'cp-1' }], running: true },

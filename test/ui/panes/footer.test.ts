@@ -47,8 +47,8 @@ test.each([60, 80, 100])('shows the help, quit and diagnostics keys at %i column
 });
 
 test.each([
-  [100, '? help   q quit   D diagnose   Enter details   l events   Space pause'],
-  [200, '? help   q quit   D diagnose   Enter details   l events   W writers   Space pause   [ ] rewind'],
+  [100, '? help   q quit   D diagnose   Enter details   l events   E log   Space pause'],
+  [200, '? help   q quit   D diagnose   Enter details   l events   E log   W writers   Space pause   [ ] rewind'],
 ])('shows only the most used keys at %i columns', (columns, expected) => {
   const text = renderFooter({}, columns).map(({ text }) => text);
   expect(text.join('').trimEnd()).toBe(expected);

@@ -5,10 +5,10 @@ import { type LogEvidence, readLogEvidence } from '../../../diagnostics/server-l
 import type { LineStats } from '../../../diagnostics/server-log/line-stats.ts';
 import type { TextWatcher } from '../../../diagnostics/server-log/log-source.ts';
 import { type LogKind, slowRequests } from '../../../diagnostics/server-log/patterns/log-pattern.ts';
-import type { KnownLatency } from '../../../diagnostics/server-log/usual-lines.ts';
 import { etcdMessage } from '../../../inspect/model/about-etcd.ts';
 import type { ReportPart } from '../../../inspect/report/combined-report.ts';
 import { isBreached, type Level } from '../../../model/core/severity.ts';
+import type { KnownLatency } from '../../../model/summary/usual-lines.ts';
 import { formatDiagnosticDetails } from '../../../report/diagnostic-report.ts';
 import type { InputFile } from '../../../system/input/input-files.ts';
 

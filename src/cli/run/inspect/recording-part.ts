@@ -1,9 +1,9 @@
-import type { KnownLatency } from '../../../diagnostics/server-log/usual-lines.ts';
 import type { ReportPart } from '../../../inspect/report/combined-report.ts';
 import type { Level } from '../../../model/core/severity.ts';
 import { createMonitor, screenOptions } from '../../../model/monitor.ts';
 import type { ClusterSample } from '../../../model/sample/sample.ts';
 import { formatFirstLine } from '../../../model/summary/readable-status.ts';
+import type { KnownLatency } from '../../../model/summary/usual-lines.ts';
 import { assessCluster, verdictLevels } from '../../../model/summary/verdict.ts';
 import type { Alert } from '../../../model/view/finding.ts';
 import { shortenNamesInText } from '../../../model/view/short-names.ts';

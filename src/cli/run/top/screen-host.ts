@@ -14,6 +14,7 @@ import { buildOutputPath, shortenPath, writeNewFile } from '../../process/output
 import type { RecordingSwitch } from '../recording/recording-switch.ts';
 import type { Player } from './player.ts';
 import { createSavedFiles, type SavedFiles } from './saved-files.ts';
+import { createScreenEvidence } from './screen-evidence.ts';
 import { createMetricPages } from './screen-metrics.ts';
 
 type ScreenHostOptions = Pick<
@@ -96,6 +97,7 @@ export function createScreenHost(options: ScreenHostOptions): ScreenHost {
       return trackRun(runDiagnosticById(id, { monitor, connect, signal, ask, firstResults }), writes, signal);
     },
     ...createMetricPages(monitor, session, connect),
+    ...createScreenEvidence(monitor, connect),
     actionsDisabledReason: player ? 'not available in replay' : actionsDisabledReason,
     async *runAction(id, memberId, signal, ask) {
       if (connect === undefined) return;

@@ -1,7 +1,9 @@
+import { ownServerName } from '../../../collector/transport/server-name.ts';
+import { lockKeyName } from '../../../model/maintenance/lock.ts';
 import { maskLogKeys } from '../../mask-log-keys.ts';
 import { createLineClassifier } from './classify.ts';
 import { copyString } from './line-meta.ts';
-import type { LogEntryHandler } from './log-entry.ts';
+import type { LogEntryHandler, LogLine } from './log-entry.ts';
 import { classifyProgram } from './programs.ts';
 import { createTimeResolver, type LogOrigin } from './resolve-time.ts';
 import { createRecordSplitter } from './split-records.ts';
@@ -28,7 +30,7 @@ export async function readLogEntries(
 export function createEntryReader(origin: LogOrigin, emit: LogEntryHandler) {
   const times = createTimeResolver(origin);
   const names = { getProgram: memoize(classifyProgram), internSource: memoize((name) => name) };
-  const classifier = createLineClassifier(times, names, maskLogKeys(emit), origin.needsProof);
+  const classifier = createLineClassifier(times, names, dropOwnProbes(maskLogKeys(emit)), origin.needsProof);
   const splitter = createRecordSplitter(createUnwrapper(names.getProgram, classifier.add));
   return {
     write: splitter.write,
@@ -39,6 +41,18 @@ export function createEntryReader(origin: LogOrigin, emit: LogEntryHandler) {
     notes: times.notes,
   };
 }
+
+/** etcd logs the connections that etcdoc's TLS probes leave, and each of its reads through a distant member as slow. */
+const dropOwnProbes =
+  (emit: LogEntryHandler): LogEntryHandler =>
+  (entry) => {
+    if (entry.kind !== 'etcd' || !isOwnProbe(entry.line)) emit(entry);
+  };
+
+/** The legacy format of etcd 3.4 has no fields. */
+const isOwnProbe = ({ message, fields }: LogLine): boolean =>
+  (fields['server-name'] ?? message).includes(ownServerName) ||
+  (fields.request ?? fields['request content'] ?? fields.detail ?? message).includes(lockKeyName);
 
 const maxCacheSize = 1000;
 

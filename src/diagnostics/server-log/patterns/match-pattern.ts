@@ -1,6 +1,4 @@
-import { ownServerName } from '../../../collector/transport/server-name.ts';
 import type { LogAdviceId } from '../../../model/commands/log-advice.ts';
-import { lockKeyName } from '../../../model/maintenance/lock.ts';
 import { parseDuration } from '../../../util/duration.ts';
 import { getMessageWithError } from '../format-line.ts';
 import type { LogLine } from '../parse/log-entry.ts';
@@ -16,10 +14,6 @@ export function matchLogPattern(line: LogLine): LogPattern | undefined {
   // Debug lines are harmless and include every request, so only slow requests are kept.
   if (level === 'debug' && parseSlowRequest(line) === undefined) return undefined;
   if (message === 'request stats' && maintenanceCall.test(fields['response type'] ?? '')) return undefined;
-  // etcd 3.4 has the server name of a rejected connection in the message.
-  if (fields['server-name'] === ownServerName || message.includes(ownServerName)) return undefined;
-  // etcd logs each of etcdoc's own reads through a distant member as slow.
-  if ((fields.request ?? fields['request content'] ?? message).includes(lockKeyName)) return undefined;
   let text = message;
   if (fields.alarm) text += ` ${fields.alarm}`;
   if (fields.reason) text += ` ${fields.reason}`;

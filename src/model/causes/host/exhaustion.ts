@@ -54,8 +54,8 @@ export function describeExhaustions(context: CauseContext, down: readonly Member
   };
 }
 
-export const suggestOomCheck = (member: Pick<MemberView, 'label'>, remark: string): Step =>
-  onHost(member, 'dmesg | grep -i oom', remark);
+export const suggestOomCheck = (member: Pick<MemberView, 'label'>): Step =>
+  onHost(member, 'dmesg | grep -i oom', 'shows an OOM kill');
 
 function findMomentBeforeExit(moment: Moment, id: string): Moment | undefined {
   const episode = listEpisodes(moment, id).findLast(isDowntime);
@@ -86,5 +86,5 @@ const describeLowMemory = (member: MemberView, ratio: number): Exhaustion => ({
   isCurrent: false,
   summary: `${formatRatio(ratio)} of its host's memory in use`,
   evidence: 'the kernel kills a large process when memory runs out',
-  steps: [suggestOomCheck(member, 'shows an OOM kill'), onHost(member, 'top -o %MEM', 'shows what uses the memory')],
+  steps: [suggestOomCheck(member), onHost(member, 'top -o %MEM', 'shows what uses the memory')],
 });

@@ -120,7 +120,7 @@ function explainStop(exitContext: ExitContext): Explanation {
   if (exit.kind !== 'stopped')
     return {
       reason: { state: 'keeps restarting', text: 'it logs no error before it exits' },
-      steps: [suggestOomCheck(host, 'no error in the log suggests an OOM kill or a failed probe'), commands.logs(host)],
+      steps: [suggestOomCheck(host), commands.logs(host)],
     };
   const steps =
     exit.history?.containerRestarts === undefined

@@ -41,7 +41,7 @@ export const restart: CauseDefinition = {
           finding.text,
           describeRunTimes(listEpisodes(context.moment, member.id).findLast(isDowntime)?.exits ?? []),
         ],
-        steps: [context.commands.logs(member, 'if unplanned, look for an OOM kill, a panic or a failed probe')],
+        steps: [context.commands.logs(member)],
       };
     }),
 };
@@ -85,7 +85,7 @@ export function listCrashSteps({ commands, view, moment }: CauseContext, member:
   return [
     commands.logs(member),
     onHost(member, 'df -h', 'on "no space left", free disk space'),
-    suggestOomCheck(member, 'no error in the log suggests an OOM kill or a failed probe'),
+    suggestOomCheck(member),
     ...(hasData
       ? []
       : [dataLossHint, adviseReplacement(view, commands, member, 'only if its data is permanently lost')]),

@@ -112,7 +112,7 @@ export const memberRestartedCheck: Check = {
       value: seconds,
       unit: 'seconds',
       text: `restarted ${formatDuration(seconds)} ago${upgrade}`,
-      remedy: 'If the restart was unplanned, check its log for an OOM kill, a panic or a failed probe.',
+      remedy: 'If the restart was not planned, run etcdoc diagnose logs on its host.',
       source: 'process_start_time_seconds',
     };
   },
