@@ -190,6 +190,7 @@ const loggedProblem = z.object({
   count: zUnsigned,
   recentCount: zUnsigned.optional(),
   largeCount: zUnsigned.optional(),
+  largestBytes: zUnsigned.optional(),
   lastAt: zTime.optional(),
   lastStallAt: zTime.optional(),
   longestSeconds: zSeconds.optional(),

@@ -51,6 +51,7 @@ function toProblem(row: LogSummaryRow): LoggedProblem {
     name: shorten(large ?? row.name),
     lastAt: last && Math.round(last),
     longestSeconds,
+    largestBytes: large ? row.large?.bytes : undefined,
     followsRestarts: pattern.isTransient && pattern.isMeasured,
   };
 }

@@ -121,6 +121,8 @@ export type LoggedProblem = LineCounts & {
   readonly name: string;
   readonly lastAt?: number | undefined;
   readonly longestSeconds?: number | undefined;
+  /** The size of the largest response. */
+  readonly largestBytes?: number | undefined;
   /** Every planned restart of a peer causes such lines, and a check measures the same. */
   readonly followsRestarts?: boolean | undefined;
 };

@@ -8,7 +8,7 @@ import type { ClusterView } from '../view/view.ts';
 import { areLinesUsual } from './usual-lines.ts';
 
 /** A healthy cluster logs a few slow requests in 15 minutes, such as the first list of a controller. */
-const routine = { count: 30, largeCount: 3, seconds: 1 };
+const routine = { count: 30, largeCount: 3, bytes: 32 * 2 ** 20, seconds: 1 };
 
 /** The headline of `diagnose logs` for the last 15 minutes. It is evidence, and changes no state or exit code. */
 export function describeLog(view: ClusterView): Message | undefined {
@@ -32,5 +32,6 @@ function isRoutine(problem: LoggedProblem): boolean {
   const { severity, followsRestarts, countedBy, kind, count, largeCount = 0, longestSeconds = 0 } = problem;
   if (severity === 'critical') return false;
   if (countedBy === undefined && kind !== 'api-server-slow') return followsRestarts === true;
+  if ((problem.largestBytes ?? 0) >= routine.bytes) return false;
   return count < routine.count && largeCount < routine.largeCount && longestSeconds < routine.seconds;
 }

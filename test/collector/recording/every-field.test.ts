@@ -292,6 +292,7 @@ const sample: EveryField<ClusterSample> = {
           count: 4,
           recentCount: 3.5,
           largeCount: 2,
+          largestBytes: 9,
           lastAt: 5,
           lastStallAt: 4,
           longestSeconds: 1.5,

@@ -26,11 +26,14 @@ test('the first screen and check quote a stall, and stay healthy', async () => {
   expect(formatCheckReport(view, { failOn: 'critical' })).toMatch(row);
 });
 
-test('large lists name their resource in every form, and the sample has no key', async () => {
-  const lists = [30, 20, 10].map((at) => read(at, '/registry/secrets/shop/', '400ms', 80 * 2 ** 20));
+test.each([
+  [[30, 20, 10], 8],
+  [[10], 80],
+])('lists at %j of %i MiB are named in every form, without a key', async (times, size) => {
+  const lists = times.map((at) => read(at, '/registry/secrets/shop/', '400ms', size * 2 ** 20));
   const { view, diagnostics } = await poll(lists.join(''));
   for (const form of listForms(describeLog(view) ?? expect.fail()))
-    expect(form).toContain('large responses, up to 80M for secrets');
+    expect(form).toMatch(/large responses, up to [\d.]+M for secrets/);
   expect(JSON.stringify(diagnostics)).not.toContain('shop');
 });
 
