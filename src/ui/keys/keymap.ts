@@ -186,7 +186,6 @@ const memberKeys: readonly KeyBinding[] = [
     summary: 'writers and readers',
     help: "show the top writers and readers; s sorts, / filters, Enter lists a writer's keys",
     action: { kind: 'zoomPane', pane: 'writers' },
-    guard: requireSample,
   },
 ];
 
@@ -225,7 +224,6 @@ const eventKeys: readonly KeyBinding[] = [
     summary: "etcd's log",
     help: "open etcd's server log, at the selected event if there is one; / filters, Enter shows the whole line",
     action: { kind: 'serverLog' },
-    guard: requireSample,
   },
   {
     keys: ['/'],

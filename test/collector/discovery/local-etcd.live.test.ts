@@ -31,7 +31,9 @@ test('shows writers from a separate WAL directory given only the endpoint', asyn
   const top = await openTop(apart.cluster, ['--host-root', '/']);
   onTestFinished(top.stop);
   top.send('W');
-  await top.waitForText(/writers +[\d.]+\/s, /);
+  await top.waitForText(/writers +[\d.]+\/s, /, /etcd's log, last \d+m/);
+  top.send('E');
+  await top.waitForText(/^etcd's log on \S+ +since [\d:]+, live/m, /^[\d: ]+ info +\S/m);
 });
 
 test('behind a proxy selects the instance whose WAL matches the responding cluster', async () => {

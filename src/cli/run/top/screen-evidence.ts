@@ -1,10 +1,12 @@
 import type { Connection } from '../../../collector/transport/connection.ts';
 import type { LogViewContext } from '../../../diagnostics/log-view/log-view.ts';
+import type { Session } from '../../../loop/session.ts';
 import type { Monitor } from '../../../model/monitor.ts';
 import type { ReaderSource } from '../../../model/view/readers.ts';
 import type { ServerLogPage } from '../../../model/view/server-log.ts';
 import { errorMessage } from '../../../text/errors.ts';
 import type { Host } from '../../../ui/host.ts';
+import { waitForSample } from './screen-metrics.ts';
 
 type LogView = typeof import('../../../diagnostics/log-view/log-view.ts');
 
@@ -28,6 +30,7 @@ const pendingSources: readonly ReaderSource[] = [
 /** Reads the server log and the readers while the screen shows them. Nothing is loaded before, or kept afterwards. */
 export function createScreenEvidence(
   monitor: Monitor,
+  session: Pick<Session, 'subscribe'>,
   connect: (() => Promise<Connection>) | undefined,
 ): Pick<Host, 'watchServerLog' | 'serverLog' | 'watchReaders' | 'readers'> {
   let page = emptyPage;
@@ -41,6 +44,7 @@ export function createScreenEvidence(
     const controller = new AbortController();
     const { signal } = controller;
     const run = async () => {
+      while (monitor.newest < 0 && !signal.aborted) await waitForSample(session, signal);
       const sample = monitor.sampleAt(monitor.newest);
       if (connect === undefined || sample === undefined) return;
       const [view, connection] = await Promise.all([import('../../../diagnostics/log-view/log-view.ts'), connect()]);

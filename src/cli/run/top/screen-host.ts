@@ -97,7 +97,7 @@ export function createScreenHost(options: ScreenHostOptions): ScreenHost {
       return trackRun(runDiagnosticById(id, { monitor, connect, signal, ask, firstResults }), writes, signal);
     },
     ...createMetricPages(monitor, session, connect),
-    ...createScreenEvidence(monitor, connect),
+    ...createScreenEvidence(monitor, session, connect),
     actionsDisabledReason: player ? 'not available in replay' : actionsDisabledReason,
     async *runAction(id, memberId, signal, ask) {
       if (connect === undefined) return;

@@ -63,7 +63,7 @@ export function createMetricPages(
   };
 }
 
-function waitForSample(session: Pick<Session, 'subscribe'>, signal: AbortSignal): Promise<void> {
+export function waitForSample(session: Pick<Session, 'subscribe'>, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     const finish = () => {
       unsubscribe();
