@@ -9,9 +9,24 @@ export type Violation = { readonly path: string; readonly problem: string };
 const tools = ['actions', 'inspect', 'recovery'] as const;
 const toolLayers = tools.flatMap((tool) => [tool, `${tool}/model`, `${tool}/report`]);
 
+/** The background readers use `logs` and `inspect`, which use the rest of the collector. */
+const collectors = ['collector', 'collector/background'] as const;
+
 /** The layers that each layer can import, including types. Every layer can also import `util`. */
 const allowedImports = {
-  cli: [...toolLayers, 'collector', 'daemon', 'diagnostics', 'loop', 'model', 'report', 'system', 'text', 'ui'],
+  cli: [
+    ...toolLayers,
+    ...collectors,
+    'daemon',
+    'diagnostics',
+    'logs',
+    'loop',
+    'model',
+    'report',
+    'system',
+    'text',
+    'ui',
+  ],
   daemon: ['collector', 'loop', 'model', 'report', 'system', 'text'],
   ui: ['actions/model', 'model', 'text'],
   actions: ['actions/model', 'collector', 'diagnostics', 'model', 'system', 'text'],
@@ -20,7 +35,9 @@ const allowedImports = {
   recovery: ['recovery/model', 'collector', 'diagnostics', 'inspect', 'inspect/model', 'model', 'system', 'text'],
   'recovery/report': ['recovery/model', 'model', 'report', 'text'],
   'recovery/model': ['inspect/model', 'model'],
-  diagnostics: ['collector', 'inspect', 'inspect/model', 'model', 'system', 'text'],
+  diagnostics: [...collectors, 'inspect', 'inspect/model', 'logs', 'model', 'system', 'text'],
+  'collector/background': ['collector', 'inspect', 'inspect/model', 'logs', 'model', 'system', 'text'],
+  logs: ['collector', 'inspect', 'inspect/model', 'model', 'system', 'text'],
   inspect: ['inspect/model', 'collector', 'model', 'system', 'text'],
   'inspect/report': ['inspect/model', 'model', 'report', 'text'],
   'inspect/model': ['model'],
@@ -63,6 +80,7 @@ const moduleOrder: Readonly<Partial<Record<Layer, readonly string[]>>> = {
     'kubernetes',
     'wal',
     'nodes',
+    'keyspace',
     'host',
     'local-node',
     'poll',

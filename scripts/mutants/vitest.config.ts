@@ -7,7 +7,7 @@ export default defineConfig({
     include: [
       'test/model/maintenance/*.test.ts',
       'test/actions/model/{drain-ready,plans}.test.ts',
-      'test/diagnostics/auto/look-back*.test.ts',
+      'test/collector/background/look-back*.test.ts',
       'test/model/history/past*.test.ts',
     ],
     exclude: ['test/model/maintenance/{*.slow,upgrade-*,stage-*,defrag-*}.test.ts'],

@@ -1,6 +1,6 @@
+import type { FetchKeys } from '../collector/keyspace/find-groups.ts';
 import { unboundedKey } from '../collector/transport/grpc/key-ranges.ts';
 import type { MemberClients } from '../collector/transport/member-clients.ts';
-import type { FetchKeys } from '../diagnostics/keyspace/find-groups.ts';
 import { maxSampledKeys } from '../model/sample/auto-diagnostics.ts';
 import { type DatabaseContents, describeLargeHistory } from '../model/view/quota.ts';
 import type { ClusterView } from '../model/view/view.ts';
@@ -34,7 +34,7 @@ export async function addCompactionHint(plan: ActionPlan, { client, view, signal
 
 async function readContents(fetchKeys: FetchKeys, inUseBytes: number): Promise<DatabaseContents> {
   const { count: keys } = await fetchKeys({ key: unboundedKey, end: unboundedKey, limit: 1, want: 'keys' });
-  const { sampleKeyspace } = await import('../diagnostics/auto/sample-keyspace.ts');
+  const { sampleKeyspace } = await import('../collector/keyspace/sample-keyspace.ts');
   return {
     inUseBytes,
     keys,

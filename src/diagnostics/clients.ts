@@ -1,41 +1,16 @@
+import type { EtcdLocation } from '../collector/discovery/etcd-location.ts';
 import { canSeeProcesses } from '../collector/discovery/visibility.ts';
 import { openHostWithProc } from '../collector/host/kernel-files.ts';
-import { listAdvice } from '../model/commands/log-advice.ts';
-import { isPresent } from '../model/core/step.ts';
-import { compareVersions } from '../model/sample/versions.ts';
-import { areLinesUsual } from '../model/summary/usual-lines.ts';
-import { type ReaderSource, toLogReaders } from '../model/view/readers.ts';
-import type { ClusterView } from '../model/view/view.ts';
-import { formatBytes, formatInteger, formatSeconds, orDash, plural } from '../util/format.ts';
-import { sumBy } from '../util/math.ts';
-import { formatDayTime } from '../util/time.ts';
-import { describeClusterNow, describeUnloggedReads, summarizeApiServerGap } from './cluster-notes.ts';
-import {
-  type Conclusion,
-  concludeUnknown,
-  createProgress,
-  type Diagnostic,
-  type EtcdLocation,
-  type HostContext,
-} from './diagnostic.ts';
-import { type ClientConnection, listClientConnections } from './host/connections.ts';
-import {
-  buildRejectionNotes,
-  countRejections,
-  createRejectionTally,
-  type Rejections,
-  summarizeRejections,
-} from './rejections.ts';
 import {
   type ApiServerSummary,
   buildApiServerNotes,
   createApiServerLog,
   formatApiRequest,
   toApiServerData,
-} from './server-log/api-server.ts';
-import { type LineStats, mergeLineStats, toLineStats } from './server-log/line-stats.ts';
-import type { LogLine } from './server-log/parse/log-entry.ts';
-import { type LogReadResult, readServerLog } from './server-log/read.ts';
+} from '../logs/api-server.ts';
+import { type LineStats, mergeLineStats, toLineStats } from '../logs/line-stats.ts';
+import type { LogLine } from '../logs/parse/log-entry.ts';
+import { type LogReadResult, readServerLog } from '../logs/read.ts';
 import {
   buildLogGapNotes,
   buildLogReadNotes,
@@ -47,7 +22,7 @@ import {
   recentLogLabel,
   summarizeLogGaps,
   toLogReadData,
-} from './server-log/read-summary.ts';
+} from '../logs/read-summary.ts';
 import {
   createReaderTally,
   createSlowRequestTally,
@@ -55,7 +30,27 @@ import {
   readLargeResponse,
   type SlowRequests,
   toLineCounts,
-} from './server-log/slow-requests.ts';
+} from '../logs/slow-requests.ts';
+import { listAdvice } from '../model/commands/log-advice.ts';
+import { isPresent } from '../model/core/step.ts';
+import { compareVersions } from '../model/sample/versions.ts';
+import { areLinesUsual } from '../model/summary/usual-lines.ts';
+import { type ReaderSource, toLogReaders } from '../model/view/readers.ts';
+import type { ClusterView } from '../model/view/view.ts';
+import { createProgress } from '../system/progress.ts';
+import { formatBytes, formatInteger, formatSeconds, orDash, plural } from '../util/format.ts';
+import { sumBy } from '../util/math.ts';
+import { formatDayTime } from '../util/time.ts';
+import { describeClusterNow, describeUnloggedReads, summarizeApiServerGap } from './cluster-notes.ts';
+import { type ClientConnection, listClientConnections } from './connections.ts';
+import { type Conclusion, concludeUnknown, type Diagnostic, type HostContext } from './diagnostic.ts';
+import {
+  buildRejectionNotes,
+  countRejections,
+  createRejectionTally,
+  type Rejections,
+  summarizeRejections,
+} from './rejections.ts';
 import { buildReaderNotes, scrapeApiReaders, summarizeReaders, toReaderData } from './top-readers.ts';
 
 type SlowGroups = ReadonlyMap<string, SlowRequests>;
@@ -143,7 +138,7 @@ export const clientsDiagnostic: Diagnostic<ClientsData> = {
     const period = read.from === undefined ? 'all lines' : `since ${formatDayTime(read.from)}`;
     const readers = [toLogReaders(logReaders.list(), period), ...apiReaders];
     const byResource = served.groups().size > 0 ? served.groups() : applied.groups();
-    const isSameCluster = isLogFromCluster(read, context);
+    const isSameCluster = isLogFromCluster(read, context.view, context.log);
     const view = isSameCluster ? context.view : undefined;
     const rejections = { counted: view ? countRejections(view) : [], logged: rejected.groups() };
     const evidence = { connections, byClient: byClient.groups(), byResource, apiServer, readers, rejections, read };

@@ -1,3 +1,4 @@
+import type { OtherLogRead } from '../logs/read.ts';
 import { handledCallsFamily } from '../model/sample/client-errors.ts';
 import { sumSeries } from '../model/sample/series-index.ts';
 import { getDiagnosis } from '../model/summary/diagnosis.ts';
@@ -5,7 +6,6 @@ import type { EventEntry } from '../model/view/finding.ts';
 import type { ClusterView } from '../model/view/view.ts';
 import { plural } from '../util/format.ts';
 import { sumBy } from '../util/math.ts';
-import type { OtherLogRead } from './server-log/read.ts';
 
 export const describeClusterNow = (view: ClusterView | undefined): string =>
   view === undefined ? 'Now: the state of the cluster is unknown.' : `Now: ${getDiagnosis(view).headline}`;

@@ -1,9 +1,8 @@
-import type { Visibility } from '../collector/discovery/visibility.ts';
+import type { EtcdLocation } from '../collector/discovery/etcd-location.ts';
 import type { EtcdClient } from '../collector/transport/grpc/etcd-client.ts';
 import type { WritingClient } from '../collector/transport/grpc/writing-client.ts';
 import type { LocalConnection } from '../collector/wal/local-connection.ts';
-import type { ServerLogLocation } from '../model/commands/distribution-profile.ts';
-import type { DistributionId } from '../model/commands/distributions.ts';
+import type { LogSelection } from '../logs/sources/log-selection.ts';
 import type {
   DiagnosticEntry,
   DiagnosticEvent,
@@ -14,7 +13,7 @@ import type {
 import { formatStep, isPresent, type Optional, type Step } from '../model/core/step.ts';
 import type { CheckThresholds } from '../model/metrics/thresholds.ts';
 import type { ClusterView } from '../model/view/view.ts';
-import { waitAtMost } from '../system/deadline.ts';
+import type { Progress } from '../system/progress.ts';
 import type { KeyspaceBaseline } from './keyspace/baseline.ts';
 
 /** The input of a member diagnostic that is available before confirmation. */
@@ -52,78 +51,7 @@ export type HostInput = {
 
 export type HostContext = HostInput & Pick<DiagnosticContext, 'confirmed' | 'signal' | 'client'>;
 
-/** Where the local etcd has its files, ports and process. */
-export type EtcdLocation = {
-  /** The mount point of the host's root file system. */
-  readonly root: string;
-  /** Defaults to the whole host. */
-  readonly visibility?: Visibility | undefined;
-  readonly distribution?: DistributionId | undefined;
-  /** Both paths include `root`. `walDir` is set only if the WAL has a separate directory. */
-  readonly dataDir?: string | undefined;
-  readonly walDir?: string | undefined;
-  readonly clientPorts: readonly number[];
-  readonly pid?: number | undefined;
-  /** Undefined if the distribution's default locations apply. */
-  readonly logs?: readonly ServerLogLocation[] | undefined;
-  /** Whether the data directory was discovered, but could not be verified to belong to this cluster. */
-  readonly isUnverified?: boolean | undefined;
-  /** Why the monitored etcd was not found on this host. If set, no other local etcd must be inspected instead. */
-  readonly problem?: string | undefined;
-};
-
-export type EtcdDirectories = Partial<EtcdLocation>;
-
 export type LoadOptions = { readonly size?: LoadSize | undefined; readonly seconds?: number | undefined };
-
-export type LogSelection = {
-  /** Files, directories, or `-` for stdin. Never empty. */
-  readonly files?: readonly string[] | undefined;
-  /** The user selected no cluster, so the log might not belong to the discovered one. */
-  readonly isClusterImplicit?: boolean | undefined;
-  readonly since?: LogStart | undefined;
-  /** Reads only the end of the local logs. */
-  readonly tail?: LogTail | undefined;
-};
-
-/** `bytes` limits log files, and `lines` limits a journal. */
-export type LogTail = {
-  readonly bytes: number;
-  readonly lines: number;
-  /** Whether the lines of the supervisor and the API server are read too. */
-  readonly hasClients?: true;
-};
-
-export const readsClientLogs = ({ tail }: LogSelection): boolean => tail === undefined || tail.hasClients === true;
-
-/** `seconds` counts back from now, or from the end of explicitly named files. `at` is in epoch ms. */
-export type LogStart = { readonly seconds: number } | { readonly at: number };
-
-export type Progress = Extract<DiagnosticEvent, { kind: 'progress' }>;
-
-export function createProgress(done: number, total: number, text: string): Progress {
-  return { kind: 'progress', done, total, text };
-}
-
-/** Yields progress once per second until `work` settles, then returns its result. */
-export async function* awaitWithProgress<T>(
-  work: Promise<T>,
-  getProgress: (second: number) => Progress,
-): AsyncGenerator<Progress, T> {
-  // Prevents an unhandled rejection while the generator is suspended. The error is rethrown below.
-  work.catch(() => {});
-  for (let second = 0; ; second += 1) {
-    yield getProgress(second);
-    if (await waitAtMost(work, 1000)) return work;
-  }
-}
-
-export async function runToEnd<T>(run: AsyncGenerator<unknown, T>): Promise<T> {
-  for (;;) {
-    const step = await run.next();
-    if (step.done) return step.value;
-  }
-}
 
 /** Notes can be conditional (`condition && note`); the unmet ones are dropped. */
 export type Conclusion<Data> = Omit<DiagnosticResult<Data>, 'id' | 'notes' | 'commands'> & {

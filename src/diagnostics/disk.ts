@@ -2,6 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { openHost } from '../collector/discovery/host-files.ts';
 import { canSeePath, canSeeProcesses, explainInvisible } from '../collector/discovery/visibility.ts';
 import { type BlockDevice, listDeviceLayers } from '../collector/host/block-device.ts';
+import { describeSeparateWal } from '../collector/host/data-directory.ts';
 import {
   computeDiskActivity,
   computeIoPressure,
@@ -10,6 +11,8 @@ import {
   readDiskCounters,
   readIoPressure,
 } from '../collector/host/disk-stats.ts';
+import type { DiskWriter } from '../collector/host/disk-writers.ts';
+import { findWalDevice, watchWalDiskWriters } from '../collector/host/wal-device.ts';
 import { toDataLocation } from '../collector/wal/local-connection.ts';
 import { findWalOwner } from '../collector/wal/wal-files.ts';
 import { isBreached, type Level, levelRank } from '../model/core/severity.ts';
@@ -18,13 +21,11 @@ import { withLevel } from '../model/metrics/read-metric.ts';
 import { getMetricLevels } from '../model/metrics/thresholds.ts';
 import { getDiagnosis } from '../model/summary/diagnosis.ts';
 import type { ClusterView } from '../model/view/view.ts';
+import { createProgress } from '../system/progress.ts';
 import { formatCount, formatRatio, formatSeconds, formatValue, plural } from '../util/format.ts';
 import { capitalize } from '../util/strings.ts';
 import { describeClusterNow } from './cluster-notes.ts';
-import { type Conclusion, concludeUnknown, createProgress, type Diagnostic } from './diagnostic.ts';
-import { describeSeparateWal } from './host/data-directory.ts';
-import type { DiskWriter } from './host/disk-writers.ts';
-import { findWalDevice, watchWalDiskWriters } from './host/wal-device.ts';
+import { type Conclusion, concludeUnknown, type Diagnostic } from './diagnostic.ts';
 
 export type DiskEvidence = {
   /** The WAL directory, if that is separate from the data directory. */

@@ -1,8 +1,9 @@
 import { isAlarmActive } from '../model/view/alarms.ts';
 import { isVoter } from '../model/view/quorum.ts';
 import type { MemberView } from '../model/view/view.ts';
+import type { Progress } from '../system/progress.ts';
 import { joinLabels, plural } from '../util/format.ts';
-import type { Conclusion, DiagnosticContext, MemberDiagnostic, Progress } from './diagnostic.ts';
+import type { Conclusion, DiagnosticContext, MemberDiagnostic } from './diagnostic.ts';
 import {
   addUncalledMembers,
   type CallResult,

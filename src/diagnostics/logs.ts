@@ -3,6 +3,38 @@ import { type Contradiction, findContradictions } from '../inspect/model/contrad
 import type { SavedOutputResult } from '../inspect/saved/assess.ts';
 import { collectSavedOutput, createBundleScan } from '../inspect/saved/collect.ts';
 import type { SavedFile } from '../inspect/saved/detect.ts';
+import { buildApiServerNotes, toApiServerData } from '../logs/api-server.ts';
+import { assessLog, buildLogRows, formatOccurrences, type LogSummaryRow } from '../logs/assess.ts';
+import { listLogClaims } from '../logs/claims.ts';
+import {
+  isUnexplainedSilence,
+  type LogEvidence,
+  type MemberEvidence,
+  readLogEvidence,
+  slowApiServerKind,
+} from '../logs/evidence.ts';
+import { describeServerExit, exitKinds, type ServerExit } from '../logs/exits.ts';
+import { formatExampleLine, formatExitLine } from '../logs/format-line.ts';
+import { type LineStats, mergeLineStats } from '../logs/line-stats.ts';
+import { restartedKind, unfinishedStartKind } from '../logs/member-tally.ts';
+import { unknownClient } from '../logs/parse/client-programs.ts';
+import { fatalPattern, otherErrorPattern, otherWarningPattern } from '../logs/patterns/fallbacks.ts';
+import { pickAdvice } from '../logs/patterns/match-pattern.ts';
+import { dataLostPattern, startPattern } from '../logs/patterns/server.ts';
+import {
+  buildLogGapNotes,
+  buildLogReadNotes,
+  describeTimeJump,
+  findLogEnd,
+  isLogFromCluster,
+  isNearLogEnd,
+  type LogReadData,
+  summarizeLogGaps,
+  toLogReadData,
+} from '../logs/read-summary.ts';
+import { overlappingStopsKind } from '../logs/restarts.ts';
+import { invisibleJournal } from '../logs/sources/journal.ts';
+import { adviseOnStop } from '../logs/stops.ts';
 import { adviseReplacement } from '../model/causes/members/join-steps.ts';
 import { createCommands } from '../model/commands/commands.ts';
 import { formatLogAdvice } from '../model/commands/log-advice.ts';
@@ -21,38 +53,6 @@ import {
   summarizeApiServerGap,
 } from './cluster-notes.ts';
 import type { Conclusion, Diagnostic, HostInput } from './diagnostic.ts';
-import { buildApiServerNotes, toApiServerData } from './server-log/api-server.ts';
-import { assessLog, buildLogRows, formatOccurrences, type LogSummaryRow } from './server-log/assess.ts';
-import { listLogClaims } from './server-log/claims.ts';
-import {
-  isUnexplainedSilence,
-  type LogEvidence,
-  type MemberEvidence,
-  readLogEvidence,
-  slowApiServerKind,
-} from './server-log/evidence.ts';
-import { describeServerExit, exitKinds, type ServerExit } from './server-log/exits.ts';
-import { formatExampleLine, formatExitLine } from './server-log/format-line.ts';
-import { invisibleJournal } from './server-log/journal.ts';
-import { type LineStats, mergeLineStats } from './server-log/line-stats.ts';
-import { restartedKind, unfinishedStartKind } from './server-log/member-tally.ts';
-import { unknownClient } from './server-log/parse/client-programs.ts';
-import { fatalPattern, otherErrorPattern, otherWarningPattern } from './server-log/patterns/fallbacks.ts';
-import { pickAdvice } from './server-log/patterns/match-pattern.ts';
-import { dataLostPattern, startPattern } from './server-log/patterns/server.ts';
-import {
-  buildLogGapNotes,
-  buildLogReadNotes,
-  describeTimeJump,
-  findLogEnd,
-  isLogFromCluster,
-  isNearLogEnd,
-  type LogReadData,
-  summarizeLogGaps,
-  toLogReadData,
-} from './server-log/read-summary.ts';
-import { overlappingStopsKind } from './server-log/restarts.ts';
-import { adviseOnStop } from './server-log/stops.ts';
 
 const maxUnknownRows = 5;
 const maxExits = 20;
@@ -118,7 +118,8 @@ export const logsDiagnostic: Diagnostic<LogsData> = {
       scan.texts.length === 0 ? undefined : (await import('../inspect/saved/assess.ts')).assessSavedOutput(scan.texts);
     const result = saved ? withSavedOutput(conclusion, saved, context.log.files ?? []) : conclusion;
     const isLive =
-      isLogFromCluster(evidence.read, context) && context.view?.members.some(({ sample }) => sample.status);
+      isLogFromCluster(evidence.read, context.view, context.log) &&
+      context.view?.members.some(({ sample }) => sample.status);
     if (result.verdict !== 'ok' || isLive || saved?.hasAlarmList) return result;
     return { ...result, notes: [alarmsNotChecked, ...result.notes] };
   },
@@ -151,7 +152,7 @@ function withSavedOutput(
 export function concludeLogs(evidence: LogEvidence, context: HostInput, recorded?: KnownLatency): Conclusion<LogsData> {
   const { kinds, apiServer, read } = evidence;
   const { log } = context;
-  const isSameCluster = isLogFromCluster(read, context);
+  const isSameCluster = isLogFromCluster(read, context.view, context.log);
   const view = isSameCluster ? context.view : undefined;
   const members = evidence.members.map((member) => ({
     ...member,

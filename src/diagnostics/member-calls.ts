@@ -4,9 +4,10 @@ import { explainOutOfReach, listOutOfReach } from '../model/view/members/members
 import { describeUnqueriedVoters, hasOnlyLearners, listUnqueriedVoters } from '../model/view/quorum.ts';
 import type { MemberRole, MemberView } from '../model/view/view.ts';
 import { awaitWithTimeout } from '../system/deadline.ts';
+import { createProgress, type Progress } from '../system/progress.ts';
 import { errorMessage } from '../text/errors.ts';
 import { plural } from '../util/format.ts';
-import { type Conclusion, createProgress, type DiagnosticContext, type Progress } from './diagnostic.ts';
+import type { Conclusion, DiagnosticContext } from './diagnostic.ts';
 
 /** `isDenied` means that the member responded but rejected the credentials. */
 export type CallResult<T> =

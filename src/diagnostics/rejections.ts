@@ -1,4 +1,6 @@
 import { parseKeyScope } from '../collector/etcd-files/keys.ts';
+import type { LogLine } from '../logs/parse/log-entry.ts';
+import { rejectionMessage } from '../logs/patterns/fallbacks.ts';
 import { findRequestError, requestErrors } from '../model/core/etcd-errors.ts';
 import { evaluateConditions } from '../model/releases/conditions.ts';
 import { handledCallsFamily, listPossibleErrors, rejectionKinds } from '../model/sample/client-errors.ts';
@@ -8,8 +10,6 @@ import type { ClusterView } from '../model/view/view.ts';
 import { formatDuration, formatInteger, formatPerSecond, formatTimes, joinNames, plural } from '../util/format.ts';
 import { sum, sumBy } from '../util/math.ts';
 import type { Conclusion } from './diagnostic.ts';
-import type { LogLine } from './server-log/parse/log-entry.ts';
-import { rejectionMessage } from './server-log/patterns/fallbacks.ts';
 
 /** Rejected requests, from the metrics of all members and from the local server log. */
 export type Rejections = { readonly counted: readonly CountedRejection[]; readonly logged: readonly LoggedRejection[] };

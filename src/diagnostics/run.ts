@@ -1,9 +1,11 @@
+import type { EtcdLocation } from '../collector/discovery/etcd-location.ts';
 import { canSeePath, detectVisibility, explainInvisible, hasNoAddress } from '../collector/discovery/visibility.ts';
 import { getOwnKubernetes } from '../collector/transport/connection.ts';
 import { parseEndpoint } from '../collector/transport/endpoint.ts';
 import { createMemberClients, type MemberClients } from '../collector/transport/member-clients.ts';
 import { findQueriedEtcd, type LocalConnection, toDataLocation } from '../collector/wal/local-connection.ts';
 import { findWalOwner, resolveWalDirectory } from '../collector/wal/wal-files.ts';
+import type { LogSelection } from '../logs/sources/log-selection.ts';
 import { type AskUser, type ConsentPrompt, type GuardedRun, requireConsent } from '../model/core/consent.ts';
 import type { DiagnosticEvent, DiagnosticResult } from '../model/core/diagnostic.ts';
 import type { CheckThresholds } from '../model/metrics/thresholds.ts';
@@ -16,10 +18,8 @@ import {
   concludeUnknown,
   type Diagnostic,
   type DiagnosticContext,
-  type EtcdLocation,
   type HostInput,
   type LoadOptions,
-  type LogSelection,
   streamEvents,
 } from './diagnostic.ts';
 import type { KeyspaceBaseline } from './keyspace/baseline.ts';

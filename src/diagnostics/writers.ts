@@ -16,16 +16,10 @@ import { describeWriteTarget, type WritesView } from '../model/view/writes-view.
 import { awaitWithTimeout } from '../system/deadline.ts';
 import { toDisposable } from '../system/disposable.ts';
 import { runDeferredReads } from '../system/guarded-fs/deferred-fs.ts';
+import { awaitWithProgress, createProgress, type Progress } from '../system/progress.ts';
 import { formatBytes, formatPerSecond, formatRatio } from '../util/format.ts';
 import { sumBy } from '../util/math.ts';
-import {
-  awaitWithProgress,
-  type Conclusion,
-  createProgress,
-  type DiagnosticContext,
-  type MemberDiagnostic,
-  type Progress,
-} from './diagnostic.ts';
+import type { Conclusion, DiagnosticContext, MemberDiagnostic } from './diagnostic.ts';
 import { callAnyMember } from './member-calls.ts';
 
 /** A longer --window extends the observation. */

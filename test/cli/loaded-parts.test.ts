@@ -25,7 +25,7 @@ test.each([
   ['help', 'src/cli/command-line.ts', /zod|undici|src\/(model\/(?!core)|report\/(?!format-id)|collector|ui)/],
   ['a report', 'src/cli/run/check/check.ts', heavy],
   ['a report on files', 'src/cli/run/inspect/inspect.ts', heavy],
-  ['a report on a snapshot', 'src/cli/run/inspect/inspect.ts', /model\/checks\/checks|saved\/parse|server-log/],
+  ['a report on a snapshot', 'src/cli/run/inspect/inspect.ts', /model\/checks\/checks|saved\/parse|src\/logs/],
   ['a report on saved output', 'src/cli/run/inspect/saved-part.ts', heavy],
   ['a report on a log', 'src/cli/run/inspect/log-part.ts', heavy],
   ['a report on a snapshot', 'src/cli/run/inspect/inspect.ts', /model\/checks\/checks|saved\/parse/],

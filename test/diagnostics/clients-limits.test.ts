@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { clientsDiagnostic } from '../../src/diagnostics/clients.ts';
 import { createRejectionTally } from '../../src/diagnostics/rejections.ts';
-import { createSlowRequestTally } from '../../src/diagnostics/server-log/slow-requests.ts';
+import { createSlowRequestTally } from '../../src/logs/slow-requests.ts';
 import { diagnoseLogs, makeLogLine } from './log-files.ts';
 
 test('finds the top client among thousands, even if it comes last', () => {

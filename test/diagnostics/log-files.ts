@@ -3,8 +3,9 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
 import { makeHealthyView } from '../../lab/samples/views.ts';
-import type { Diagnostic, LogSelection } from '../../src/diagnostics/diagnostic.ts';
+import type { Diagnostic } from '../../src/diagnostics/diagnostic.ts';
 import { logsDiagnostic } from '../../src/diagnostics/logs.ts';
+import type { LogSelection } from '../../src/logs/sources/log-selection.ts';
 import type { DiagnosticResult } from '../../src/model/core/diagnostic.ts';
 import { makeFakeContext, runToCompletion } from './fake-context.ts';
 

@@ -8,7 +8,7 @@ import { makeHealthyView } from '../../lab/samples/views.ts';
 import { clientsDiagnostic } from '../../src/diagnostics/clients.ts';
 import type { Diagnostic } from '../../src/diagnostics/diagnostic.ts';
 import { logsDiagnostic } from '../../src/diagnostics/logs.ts';
-import { parseServiceEvent } from '../../src/diagnostics/server-log/exits.ts';
+import { parseServiceEvent } from '../../src/logs/exits.ts';
 import { makeFakeContext, runToCompletion } from './fake-context.ts';
 
 let root = '';

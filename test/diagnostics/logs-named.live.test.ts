@@ -7,7 +7,7 @@ import { makeHealthyView } from '../../lab/samples/views.ts';
 import { asSince } from '../../src/cli/options/parsers.ts';
 import { clientsDiagnostic } from '../../src/diagnostics/clients.ts';
 import { logsDiagnostic } from '../../src/diagnostics/logs.ts';
-import { createTailWindow } from '../../src/diagnostics/server-log/tail-window.ts';
+import { createTailWindow } from '../../src/logs/tail-window.ts';
 import { makeFakeContext, runToCompletion } from './fake-context.ts';
 import { diagnoseLogs, makeRoutineLine, makeSlowFsyncLine, makeTempDirectory, toLogTime } from './log-files.ts';
 

@@ -4,13 +4,13 @@ import { dirname, join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeEach, describe, expect, test } from 'vitest';
 import { makeHealthyView } from '../../lab/samples/views.ts';
-import type { LogSelection } from '../../src/diagnostics/diagnostic.ts';
 import { logsDiagnostic } from '../../src/diagnostics/logs.ts';
-import { extractLoggedSeconds, matchLogPattern } from '../../src/diagnostics/server-log/patterns/match-pattern.ts';
-import { logPatterns } from '../../src/diagnostics/server-log/patterns/server.ts';
+import { extractLoggedSeconds, matchLogPattern } from '../../src/logs/patterns/match-pattern.ts';
+import { logPatterns } from '../../src/logs/patterns/server.ts';
+import type { LogSelection } from '../../src/logs/sources/log-selection.ts';
 import type { DistributionId } from '../../src/model/commands/distributions.ts';
+import { parseOneLine } from '../logs/parse/entries.ts';
 import { makeFakeContext, runToCompletion } from './fake-context.ts';
-import { parseOneLine } from './server-log/parse/entries.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-logs-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

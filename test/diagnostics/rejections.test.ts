@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { createRejectionTally } from '../../src/diagnostics/rejections.ts';
-import { parseOneLine } from './server-log/parse/entries.ts';
+import { parseOneLine } from '../logs/parse/entries.ts';
 
 const makeApplyFailure = (request: string, error: string) => ({ msg: 'failed to apply request', request, error });
 const put = 'put:<key:"/registry/pods/default/web" value_size:1 >';

@@ -11,8 +11,8 @@ import { kill9 } from '../../lab/inject/signals.ts';
 import { slowDownDisk } from '../../lab/inject/slow-disk.ts';
 import { runProgram } from '../../lab/program/program.ts';
 import { eventually } from '../../lab/wait.ts';
+import type { DiskWriter } from '../../src/collector/host/disk-writers.ts';
 import { diskDiagnostic } from '../../src/diagnostics/disk.ts';
-import type { DiskWriter } from '../../src/diagnostics/host/disk-writers.ts';
 import { runWithConsent } from '../diagnostics/run-with-consent.ts';
 import { listOtherMembers, selectClusters, setUpLab } from './lab.ts';
 

@@ -1,5 +1,5 @@
 import type { ListenAddress } from '../../daemon/state/settings.ts';
-import type { LogStart } from '../../diagnostics/diagnostic.ts';
+import type { LogStart } from '../../logs/sources/log-selection.ts';
 import { UsageError } from '../../text/errors.ts';
 import { findSecrets } from '../../text/secrets.ts';
 import { parseDuration } from '../../util/duration.ts';

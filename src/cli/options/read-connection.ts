@@ -1,6 +1,6 @@
 import { resolveSrv } from 'node:dns/promises';
 import type { LocalConnection } from '../../collector/wal/local-connection.ts';
-import type { BackupWatch } from '../../diagnostics/auto/watch-backups.ts';
+import type { BackupWatch } from '../../diagnostics/backup/watch-backups.ts';
 import type { OpenEnricher } from '../../loop/feed.ts';
 import { readShellProxy } from '../../model/commands/proxy.ts';
 import { listCustomFamilies } from '../../model/metrics/custom-metrics.ts';
@@ -181,10 +181,9 @@ function toUrls(scheme: string, result: PromiseSettledResult<readonly SrvRecord[
 /** Adds the automatic diagnostics to a live feed. See `createAutoDiagnostics` for `waitMs`. */
 export const autoDiagnose =
   (waitMs = 0, backups?: BackupWatch, summarizesLog = true): OpenEnricher =>
-  async (connection) =>
-    (await import('../../diagnostics/auto/auto-diagnostics.ts')).createAutoDiagnostics(
-      connection,
-      waitMs,
-      backups,
-      summarizesLog,
-    );
+  async (connection) => {
+    const { createAutoDiagnostics } = await import('../../collector/background/auto-diagnostics.ts');
+    // Only the screen and the daemon show backups, so a command that waits for the watchers skips them.
+    const tool = waitMs === 0 ? await import('../../diagnostics/backup/watch-backups.ts') : undefined;
+    return createAutoDiagnostics(connection, waitMs, tool?.pickBackupWatchers(backups), summarizesLog);
+  };

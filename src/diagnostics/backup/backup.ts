@@ -1,3 +1,4 @@
+import type { EtcdLocation } from '../../collector/discovery/etcd-location.ts';
 import { canSeePath, explainInvisible } from '../../collector/discovery/visibility.ts';
 import { findWalOwner } from '../../collector/wal/wal-files.ts';
 import { summarizeNames } from '../../inspect/model/archive.ts';
@@ -12,7 +13,7 @@ import { findHungPath, guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
 import { formatBytes, formatDuration, formatInteger, orDash } from '../../util/format.ts';
 import { capitalize } from '../../util/strings.ts';
 import { formatIsoTime } from '../../util/time.ts';
-import type { Conclusion, Diagnostic, EtcdLocation, HostContext } from '../diagnostic.ts';
+import type { Conclusion, Diagnostic, HostContext } from '../diagnostic.ts';
 import {
   assessBackups,
   type BackupEvidence,

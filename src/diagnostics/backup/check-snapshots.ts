@@ -1,4 +1,4 @@
-import { createProgress, type Progress } from '../diagnostic.ts';
+import { createProgress, type Progress } from '../../system/progress.ts';
 import type { BackupEvidence } from './assess-backups.ts';
 import { findSnapshots, type SnapshotSearch } from './find-snapshots.ts';
 import { type CheckedSnapshot, findRejection, type NonSnapshot, verifyBackup } from './verify-backup.ts';

@@ -1,12 +1,12 @@
 import { statSync } from 'node:fs';
 import { join, relative } from 'node:path';
+import type { EtcdLocation } from '../../collector/discovery/etcd-location.ts';
 import { existsOnHost, openHost } from '../../collector/discovery/host-files.ts';
 import { canSeePath, explainInvisible } from '../../collector/discovery/visibility.ts';
 import { tryStatPath } from '../../inspect/walk.ts';
 import type { BackupSample } from '../../model/sample/backup-sample.ts';
 import { describeFileError } from '../../system/input/input-error.ts';
 import { shorten } from '../../text/shorten.ts';
-import type { EtcdLocation } from '../diagnostic.ts';
 import { findSnapshots, type SnapshotCandidate } from './find-snapshots.ts';
 import { findScheduleGap, listBackupDirs, readBackupSettings } from './settings.ts';
 import { findRejection, verifyBackup } from './verify-backup.ts';

@@ -1,5 +1,6 @@
 import { dirname, join } from 'node:path';
 import { readRancherSettings } from '../../collector/discovery/distributions/rancher.ts';
+import type { EtcdLocation } from '../../collector/discovery/etcd-location.ts';
 import { openHost } from '../../collector/discovery/host-files.ts';
 import { canSeePath } from '../../collector/discovery/visibility.ts';
 import { getBackupLocations } from '../../model/commands/distributions.ts';
@@ -7,7 +8,7 @@ import { shorten } from '../../text/shorten.ts';
 import { parseDuration } from '../../util/duration.ts';
 import { getOwn } from '../../util/json.ts';
 import { hourMs } from '../../util/time.ts';
-import type { EtcdLocation, HostContext } from '../diagnostic.ts';
+import type { HostContext } from '../diagnostic.ts';
 
 /** The snapshot settings of K3s or RKE2. S3 credentials are never read. */
 export type BackupSettings = {

@@ -1,27 +1,29 @@
+import type { EtcdLocation } from '../../collector/discovery/etcd-location.ts';
 import { hasJournal, journalAccessHint } from '../../collector/host/read-journal.ts';
 import { bundleFiles } from '../../inspect/model/bundle-layout.ts';
-import { getDistributionProfile } from '../../model/commands/distributions.ts';
-import { formatStep } from '../../model/core/step.ts';
-import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
-import { formatBytes } from '../../util/format.ts';
-import { concludeUnknown, type Diagnostic, type EtcdLocation, type HostContext, type Progress } from '../diagnostic.ts';
-import { createApiServerLog, parseTrace } from '../server-log/api-server.ts';
-import { type ExitReport, exitKinds, parseServiceEvent } from '../server-log/exits.ts';
+import { createApiServerLog, parseTrace } from '../../logs/api-server.ts';
+import { type ExitReport, exitKinds, parseServiceEvent } from '../../logs/exits.ts';
+import { readHostExits } from '../../logs/host-exits.ts';
+import { createClientLineReader } from '../../logs/parse/client-lines.ts';
+import { isKnownClient } from '../../logs/parse/client-programs.ts';
+import type { ServerLogEntry } from '../../logs/parse/log-entry.ts';
+import { matchLogPattern } from '../../logs/patterns/match-pattern.ts';
+import { readOtherLog, resolveLocalSince } from '../../logs/read.ts';
 import {
   describeMissingLog,
   explainInvisibleLog,
   findServerLog,
   getLogLocations,
   kernelLogFiles,
-} from '../server-log/find-logs.ts';
-import { readHostExits } from '../server-log/host-exits.ts';
-import { findJournal } from '../server-log/journal.ts';
-import { readLogSources } from '../server-log/log-source.ts';
-import { createClientLineReader } from '../server-log/parse/client-lines.ts';
-import { isKnownClient } from '../server-log/parse/client-programs.ts';
-import type { ServerLogEntry } from '../server-log/parse/log-entry.ts';
-import { matchLogPattern } from '../server-log/patterns/match-pattern.ts';
-import { readOtherLog, resolveLocalSince } from '../server-log/read.ts';
+} from '../../logs/sources/find-logs.ts';
+import { findJournal } from '../../logs/sources/journal.ts';
+import { readLogSources } from '../../logs/sources/log-source.ts';
+import { getDistributionProfile } from '../../model/commands/distributions.ts';
+import { formatStep } from '../../model/core/step.ts';
+import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
+import type { Progress } from '../../system/progress.ts';
+import { formatBytes } from '../../util/format.ts';
+import { concludeUnknown, type Diagnostic, type HostContext } from '../diagnostic.ts';
 import {
   formatClientRecord,
   formatContainerExit,

@@ -1,19 +1,19 @@
 import { release } from 'node:os';
 import { join, resolve } from 'node:path';
 import type { CertificateFile } from '../../collector/discovery/candidate.ts';
+import type { EtcdLocation } from '../../collector/discovery/etcd-location.ts';
 import { listServerCertificates } from '../../collector/discovery/evaluate-settings.ts';
 import { type HostFiles, openHost } from '../../collector/discovery/host-files.ts';
 import { listServerEntries } from '../../collector/discovery/local-etcd.ts';
 import { readProgramOutput } from '../../collector/host/program-output.ts';
 import { listUnreadableCertificates, readCertificateExpiries } from '../../collector/poll/certificate-expiry.ts';
 import { findFileLock } from '../../inspect/file-lock.ts';
+import { rancherStart } from '../../logs/parse/client-programs.ts';
 import type { DistributionId } from '../../model/commands/distributions.ts';
 import { isPresent } from '../../model/core/step.ts';
 import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
 import { formatBytes } from '../../util/format.ts';
 import { formatRfc3339 } from '../../util/time.ts';
-import type { EtcdLocation } from '../diagnostic.ts';
-import { rancherStart } from '../server-log/parse/client-programs.ts';
 
 export type HostFacts = {
   readonly lines: readonly string[];

@@ -1,10 +1,10 @@
+import { toMilestone } from '../../logs/lifecycle.ts';
+import type { LogLine } from '../../logs/parse/log-entry.ts';
+import { hasEtcdPackage } from '../../logs/parse/programs.ts';
+import { matchLogPattern } from '../../logs/patterns/match-pattern.ts';
 import { formatJson } from '../../text/clean.ts';
 import { isSecretName, redactLogText } from '../../text/redact-log.ts';
 import { formatIsoTime } from '../../util/time.ts';
-import { toMilestone } from '../server-log/lifecycle.ts';
-import type { LogLine } from '../server-log/parse/log-entry.ts';
-import { hasEtcdPackage } from '../server-log/parse/programs.ts';
-import { matchLogPattern } from '../server-log/patterns/match-pattern.ts';
 
 // A bundle never copies a line of a log. It writes a JSON record from what the log reader has parsed, in a form that
 // the reader accepts again.

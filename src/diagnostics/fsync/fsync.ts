@@ -1,12 +1,13 @@
+import { describeSeparateWal } from '../../collector/host/data-directory.ts';
 import { toDataLocation } from '../../collector/wal/local-connection.ts';
 import { findWalOwner } from '../../collector/wal/wal-files.ts';
 import { withLevel } from '../../model/metrics/read-metric.ts';
 import { getMetricLevels } from '../../model/metrics/thresholds.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
+import { awaitWithProgress, createProgress } from '../../system/progress.ts';
 import { formatBytes, formatSeconds, orDash } from '../../util/format.ts';
 import { pickQuantile } from '../../util/math.ts';
-import { awaitWithProgress, type Conclusion, concludeUnknown, createProgress, type Diagnostic } from '../diagnostic.ts';
-import { describeSeparateWal } from '../host/data-directory.ts';
+import { type Conclusion, concludeUnknown, type Diagnostic } from '../diagnostic.ts';
 import { findProbeTarget, maxProbeRate, maxProbeWrites, probeDisk, probeSeconds, probeWriteBytes } from './probe.ts';
 
 const maxSize = formatBytes(maxProbeWrites * probeWriteBytes);

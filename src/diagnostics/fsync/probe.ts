@@ -1,13 +1,13 @@
 import { type FileHandle, open, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { EtcdDirectories } from '../../collector/discovery/etcd-location.ts';
 import { etcdReserveBytes } from '../../collector/etcd-files/wal-file.ts';
+import { describeDataDirError, explainNoDataDir } from '../../collector/host/data-directory.ts';
 import { deferredFs, runUnlessHung } from '../../system/guarded-fs/deferred-fs.ts';
 import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
 import { isWritable, pathExists } from '../../system/regular-file.ts';
 import { formatBytes } from '../../util/format.ts';
-import type { EtcdDirectories } from '../diagnostic.ts';
-import { describeDataDirError, explainNoDataDir } from '../host/data-directory.ts';
 
 /** The size of a small WAL write. */
 export const probeWriteBytes = 2300;

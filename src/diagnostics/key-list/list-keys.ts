@@ -9,9 +9,9 @@ import { createKeyTable, type KeyListQuery } from '../../inspect/keys/key-table.
 import type { KeyList, ListedKey } from '../../inspect/model/key-list.ts';
 import { etcdErrors } from '../../model/core/etcd-errors.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
+import { createProgress, runToEnd } from '../../system/progress.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { joinNames } from '../../util/format.ts';
-import { createProgress, runToEnd } from '../diagnostic.ts';
 import { callAnyMember } from '../member-calls.ts';
 
 type Cluster = {

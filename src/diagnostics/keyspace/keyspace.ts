@@ -1,17 +1,21 @@
+import { countByNamespace, listNamespaces, type NamespaceCounts } from '../../collector/keyspace/count-namespaces.ts';
+import {
+  type FetchKeys,
+  findKeyGroups,
+  type KeyGroup,
+  mergeKeyGroups,
+  otherGroups,
+} from '../../collector/keyspace/find-groups.ts';
+import { requestLimitBytes } from '../../collector/keyspace/sample-group.ts';
 import { countActiveLeases } from '../../model/view/leases.ts';
 import type { MemberView } from '../../model/view/view.ts';
 import { awaitWithTimeout } from '../../system/deadline.ts';
+import { createProgress, type Progress } from '../../system/progress.ts';
 import { formatBytes, formatCount, formatDuration, formatInteger, formatRatio, plural } from '../../util/format.ts';
 import { sumBy } from '../../util/math.ts';
 import { joinFirstFew } from '../../util/strings.ts';
 import { formatIsoTime } from '../../util/time.ts';
-import {
-  type Conclusion,
-  createProgress,
-  type DiagnosticContext,
-  type MemberDiagnostic,
-  type Progress,
-} from '../diagnostic.ts';
+import type { Conclusion, DiagnosticContext, MemberDiagnostic } from '../diagnostic.ts';
 import { callAnyMember, tryCall } from '../member-calls.ts';
 import type { KeyspaceBaseline, ResourceWrites } from './baseline.ts';
 import {
@@ -21,16 +25,7 @@ import {
   formatSizeChange,
   type GroupChange,
 } from './changes.ts';
-import { countByNamespace, listNamespaces, type NamespaceCounts } from './count-namespaces.ts';
-import { type FetchKeys, findKeyGroups, type KeyGroup, mergeKeyGroups, otherGroups } from './find-groups.ts';
-import {
-  type GroupSize,
-  isExactSize,
-  isProvenLargest,
-  type MeasuredGroup,
-  measureGroups,
-  requestLimitBytes,
-} from './measure-groups.ts';
+import { type GroupSize, isExactSize, isProvenLargest, type MeasuredGroup, measureGroups } from './measure-groups.ts';
 import type { LargeObject } from './read-group.ts';
 
 const maxRows = 20;

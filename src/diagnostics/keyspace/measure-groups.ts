@@ -1,10 +1,10 @@
+import type { NamespaceCount } from '../../collector/keyspace/count-namespaces.ts';
+import type { FetchKeys, KeyGroup } from '../../collector/keyspace/find-groups.ts';
+import { type GroupSample, requestLimitBytes, sampleGroup } from '../../collector/keyspace/sample-group.ts';
+import { createProgress, type Progress } from '../../system/progress.ts';
 import { clamp, sumBy } from '../../util/math.ts';
-import { createProgress, type Progress } from '../diagnostic.ts';
 import type { BoundedSize } from './baseline.ts';
-import type { NamespaceCount } from './count-namespaces.ts';
-import type { FetchKeys, KeyGroup } from './find-groups.ts';
 import { createReadTotals, fetchSizes, type LargeObject, type ReadTotals, readGroup } from './read-group.ts';
-import { type GroupSample, sampleGroup } from './sample-group.ts';
 
 export type NamespacedGroup = KeyGroup & { readonly namespaces: readonly NamespaceCount[] };
 
@@ -27,9 +27,6 @@ type Measurement = {
   readonly scanned: ReadTotals;
   isExact: boolean;
 };
-
-/** The default of --max-request-bytes. Members do not report their actual setting. */
-export const requestLimitBytes = 1.5 * 2 ** 20;
 
 /** Budgets are checked before each read, so the last one can exceed them. */
 const scanBudget = { bytes: 64 * 2 ** 20, keys: 50_000, ms: 10_000 };

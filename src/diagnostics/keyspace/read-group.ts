@@ -1,13 +1,13 @@
 import { Code } from '@connectrpc/connect';
 import { decodeUtf8 } from '../../collector/etcd-files/protobuf-fields.ts';
+import type { FetchKeys, KeyGroup } from '../../collector/keyspace/find-groups.ts';
 import { EtcdError } from '../../collector/transport/etcd-error.ts';
 import type { KeyRange } from '../../collector/transport/grpc/rpcs.ts';
 import { walkRange } from '../../collector/transport/grpc/walk-range.ts';
+import { runToEnd } from '../../system/progress.ts';
 import { maskKey } from '../../text/key-mask.ts';
 import { shorten } from '../../text/shorten.ts';
 import { clamp, sumBy } from '../../util/math.ts';
-import { runToEnd } from '../diagnostic.ts';
-import type { FetchKeys, KeyGroup } from './find-groups.ts';
 
 /** `isLowerBound` marks an object that is too large to receive. */
 export type LargeObject = { readonly key: string; readonly bytes: number; readonly isLowerBound?: true };

@@ -1,13 +1,13 @@
+import type { EtcdLocation } from '../../collector/discovery/etcd-location.ts';
 import { reportsFailure } from '../../inspect/model/about-etcd.ts';
+import { formatExampleLine, getPeerId } from '../../logs/format-line.ts';
+import { copyString } from '../../logs/parse/line-meta.ts';
+import type { LogLine, ServerLogEntry } from '../../logs/parse/log-entry.ts';
+import { extractLoggedSeconds, matchLogPattern } from '../../logs/patterns/match-pattern.ts';
+import { parseSlowRequest } from '../../logs/slow-requests.ts';
 import type { FoldedMessage } from '../../model/view/server-log.ts';
 import { formatBytes } from '../../util/format.ts';
 import { createRecordFormatter } from '../bundle/copy-log.ts';
-import type { EtcdLocation } from '../diagnostic.ts';
-import { formatExampleLine, getPeerId } from '../server-log/format-line.ts';
-import { copyString } from '../server-log/parse/line-meta.ts';
-import type { LogLine, ServerLogEntry } from '../server-log/parse/log-entry.ts';
-import { extractLoggedSeconds, matchLogPattern } from '../server-log/patterns/match-pattern.ts';
-import { parseSlowRequest } from '../server-log/slow-requests.ts';
 import type { LogListener } from './stream-log.ts';
 
 type Level = FoldedMessage['level'];

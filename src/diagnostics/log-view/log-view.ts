@@ -1,6 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { createLocalServers, type LocalServer, pickAnyServer } from '../../collector/background/local-servers.ts';
 import { getOwnKubernetes } from '../../collector/transport/connection.ts';
 import type { LocalConnection } from '../../collector/wal/local-connection.ts';
+import { createReaderTally, parseSlowRequest } from '../../logs/slow-requests.ts';
 import { createCommands } from '../../model/commands/commands.ts';
 import type { Step } from '../../model/core/step.ts';
 import { getUniqueLabel } from '../../model/sample/access.ts';
@@ -9,8 +11,6 @@ import type { ClusterSample } from '../../model/sample/sample.ts';
 import { type ReaderSource, toLogReaders } from '../../model/view/readers.ts';
 import type { ServerLogPage, ServerLogRequest } from '../../model/view/server-log.ts';
 import { plural } from '../../util/format.ts';
-import { createLocalServers, type LocalServer, pickAnyServer } from '../auto/local-servers.ts';
-import { createReaderTally, parseSlowRequest } from '../server-log/slow-requests.ts';
 import { createLogFolder } from './fold-log.ts';
 import { type LogListener, streamLog } from './stream-log.ts';
 

@@ -1,13 +1,19 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { EtcdLocation } from '../../collector/discovery/etcd-location.ts';
+import type { ServerLogEntry } from '../../logs/parse/log-entry.ts';
+import { createEntryReader } from '../../logs/parse/read-entries.ts';
+import {
+  describeMissingLog,
+  explainInvisibleLog,
+  findServerLog,
+  getLogLocations,
+} from '../../logs/sources/find-logs.ts';
+import { type FollowLimits, type LogFollower, openLogFollower } from '../../logs/sources/follow-log.ts';
+import { readLogSources } from '../../logs/sources/log-source.ts';
 import type { Step } from '../../model/core/step.ts';
 import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
+import { runToEnd } from '../../system/progress.ts';
 import { errorMessage } from '../../text/errors.ts';
-import { type FollowLimits, type LogFollower, openLogFollower } from '../auto/follow-log.ts';
-import { type EtcdLocation, runToEnd } from '../diagnostic.ts';
-import { describeMissingLog, explainInvisibleLog, findServerLog, getLogLocations } from '../server-log/find-logs.ts';
-import { readLogSources } from '../server-log/log-source.ts';
-import type { ServerLogEntry } from '../server-log/parse/log-entry.ts';
-import { createEntryReader } from '../server-log/parse/read-entries.ts';
 
 /** An entry without a timestamp gets that of the previous one. `log` is the name of the file or journal. */
 export type LogListener = (entry: ServerLogEntry, at: number, log: string) => void;

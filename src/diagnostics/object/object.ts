@@ -1,9 +1,9 @@
 import { diagnosticArguments } from '../../model/core/diagnostic.ts';
+import { createProgress } from '../../system/progress.ts';
 import { runInSlices } from '../../system/slices.ts';
 import {
   type Conclusion,
   concludeUnknown,
-  createProgress,
   type Diagnostic,
   type DiagnosticContext,
   type DiagnosticWithArgument,

@@ -7,15 +7,14 @@ import { assessCluster } from '../../model/summary/verdict.ts';
 import { formatAlarm } from '../../model/view/alarms.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { toDisposable } from '../../system/disposable.ts';
+import { createProgress, type Progress } from '../../system/progress.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { formatBytes, formatCount, formatRatio } from '../../util/format.ts';
 import {
   type Conclusion,
   concludeUnknown,
-  createProgress,
   type Diagnostic,
   type LoadOptions,
-  type Progress,
   type WritingContext,
 } from '../diagnostic.ts';
 import { bytesPerPut, createPerfKeys } from './keys.ts';

@@ -5,8 +5,8 @@ import { toLabConnection } from '../../../lab/cluster/connection.ts';
 import type { LabCluster } from '../../../lab/cluster/lab-cluster.ts';
 import { createPoller } from '../../../src/collector/poll/poller.ts';
 import type { Connection } from '../../../src/collector/transport/connection.ts';
-import { createEntryReader } from '../../../src/diagnostics/server-log/parse/read-entries.ts';
-import { matchLogPattern } from '../../../src/diagnostics/server-log/patterns/match-pattern.ts';
+import { createEntryReader } from '../../../src/logs/parse/read-entries.ts';
+import { matchLogPattern } from '../../../src/logs/patterns/match-pattern.ts';
 
 async function poll(connection: Connection, count: number) {
   const poller = createPoller({ ...connection, metricsUrls: [] }, { intervalSeconds: 0.05, statusOnly: true });

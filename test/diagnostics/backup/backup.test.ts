@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { createArchive } from '../../../lab/files/file-formats.ts';
-import type { EtcdLocation } from '../../../src/diagnostics/diagnostic.ts';
+import type { EtcdLocation } from '../../../src/collector/discovery/etcd-location.ts';
 import { findFileSystem } from '../../../src/system/guarded-fs/file-systems.ts';
 import { encodeBolt } from '../../collector/etcd-files/write-bolt.ts';
 import { createSnapshotHost, flipBit, intact, makeSnapshot } from './snapshot-host.ts';

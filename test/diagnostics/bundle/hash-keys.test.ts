@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { createWriteCounter } from '../../../src/collector/wal/write-counter.ts';
 import { createKeyHasher } from '../../../src/diagnostics/bundle/hash-keys.ts';
 import { formatEtcdRecord } from '../../../src/diagnostics/bundle/log-records.ts';
-import { createEntryReader } from '../../../src/diagnostics/server-log/parse/read-entries.ts';
+import { createEntryReader } from '../../../src/logs/parse/read-entries.ts';
 import { setKeyMask } from '../../../src/text/key-mask.ts';
 import { makeLogLine } from '../log-files.ts';
 

@@ -100,7 +100,7 @@ test.each([['etcd'], ['']])('tests a separate WAL disk, in its directory "%s"', 
   const [wal, sub] = [join(root, 'wal'), join(root, 'wal', name)];
   const place = { dataDir, walDir: sub };
   const probeScript = `import { findProbeTarget } from ${JSON.stringify(module.href)};
-import { describeSeparateWal } from ${JSON.stringify(new URL('../../../src/diagnostics/host/data-directory.ts', import.meta.url).href)};
+import { describeSeparateWal } from ${JSON.stringify(new URL('../../../src/collector/host/data-directory.ts', import.meta.url).href)};
 const place = ${JSON.stringify(place)}; console.log((await findProbeTarget(place)).directory); console.log(await describeSeparateWal(place));`;
   const script = 'mkdir -p "$0" && mount -t tmpfs -o size=600m none "$0" && mkdir -p "$1" && shift && exec "$@"';
   const node = [process.execPath, '--disable-warning=ExperimentalWarning', '--input-type=module', '-e', probeScript];

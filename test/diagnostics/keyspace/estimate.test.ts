@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { estimateGroupSize } from '../../../src/diagnostics/keyspace/sample-group.ts';
+import { estimateGroupSize } from '../../../src/collector/keyspace/sample-group.ts';
 
 const large = { isLarge: true };
 const other = { isLarge: false };

@@ -1,6 +1,6 @@
 import { Code } from '@connectrpc/connect';
+import type { FetchKeys } from '../../../src/collector/keyspace/find-groups.ts';
 import { EtcdError } from '../../../src/collector/transport/etcd-error.ts';
-import type { FetchKeys } from '../../../src/diagnostics/keyspace/find-groups.ts';
 import { sumBy } from '../../../src/util/math.ts';
 
 export type StoredObject = { readonly key: Buffer; readonly valueBytes: number };

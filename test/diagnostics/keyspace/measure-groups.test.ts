@@ -2,8 +2,8 @@ import { crc32 } from 'node:zlib';
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { toPrefixRange } from '../../../src/collector/transport/grpc/key-ranges.ts';
-import { runToEnd } from '../../../src/diagnostics/diagnostic.ts';
 import { isProvenLargest, measureGroups } from '../../../src/diagnostics/keyspace/measure-groups.ts';
+import { runToEnd } from '../../../src/system/progress.ts';
 import { sum } from '../../../src/util/math.ts';
 import { createFakeMember, sumSizes } from './fake-member.ts';
 

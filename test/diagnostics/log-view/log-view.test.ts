@@ -6,7 +6,7 @@ import type { LocalConnection } from '../../../src/collector/wal/local-connectio
 import { createLogFolder, maxFoldedMessages } from '../../../src/diagnostics/log-view/fold-log.ts';
 import { followLogReaders, followServerLog } from '../../../src/diagnostics/log-view/log-view.ts';
 import { streamLog } from '../../../src/diagnostics/log-view/stream-log.ts';
-import type { LogLine } from '../../../src/diagnostics/server-log/parse/log-entry.ts';
+import type { LogLine } from '../../../src/logs/parse/log-entry.ts';
 import { makeTempDirectory } from '../log-files.ts';
 import { createPodHost, makePodLine, makeRunningMember, podDirectory } from '../pod-host.ts';
 

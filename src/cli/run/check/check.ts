@@ -131,7 +131,7 @@ async function runQuickCheck(context: CheckSetup): Promise<ExitCode> {
 async function runCanDrain(context: CheckSetup, member: string | true): Promise<ExitCode> {
   const drainCheck = (await import('./can-drain.ts')).createDrainCheck(member, context.flags, context.plan);
   const enrich: OpenEnricher = async (connection) =>
-    (await import('../../../diagnostics/auto/auto-diagnostics.ts')).createLookBack(connection, getWaitMs(context));
+    (await import('../../../collector/background/auto-diagnostics.ts')).createLookBack(connection, getWaitMs(context));
   return printResult(context, await measureWindow(context, { ...drainCheck, enrich }), drainCheck.printAnswer);
 }
 

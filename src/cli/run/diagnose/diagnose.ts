@@ -2,14 +2,10 @@ import { constants } from 'node:fs';
 import { resolve } from 'node:path';
 import { existsOnHost, globHostFiles, openHost } from '../../../collector/discovery/host-files.ts';
 import type { Connection } from '../../../collector/transport/connection.ts';
-import {
-  concludeUnknown,
-  type Diagnostic,
-  type LogStart,
-  toDiagnosticResult,
-} from '../../../diagnostics/diagnostic.ts';
+import { concludeUnknown, type Diagnostic, toDiagnosticResult } from '../../../diagnostics/diagnostic.ts';
 import { type DiagnosticRequest, diagnosticEntries, resolveDiagnostic } from '../../../diagnostics/diagnostics.ts';
 import { type DiagnosticInput, type DiagnosticRun, prepareDiagnostic } from '../../../diagnostics/run.ts';
+import type { LogStart } from '../../../logs/sources/log-selection.ts';
 import { createWindowFeed, maxResponseMs } from '../../../loop/feed.ts';
 import { type SamplingExtension, sampleFeed } from '../../../loop/measure.ts';
 import type { AskUser } from '../../../model/core/consent.ts';

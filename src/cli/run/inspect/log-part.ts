@@ -1,16 +1,17 @@
-import { type HostInput, runToEnd, toDiagnosticResult } from '../../../diagnostics/diagnostic.ts';
+import { type HostInput, toDiagnosticResult } from '../../../diagnostics/diagnostic.ts';
 import { alarmsNotChecked, concludeLogs } from '../../../diagnostics/logs.ts';
-import { listLogClaims } from '../../../diagnostics/server-log/claims.ts';
-import { type LogEvidence, readLogEvidence } from '../../../diagnostics/server-log/evidence.ts';
-import type { LineStats } from '../../../diagnostics/server-log/line-stats.ts';
-import type { TextWatcher } from '../../../diagnostics/server-log/log-source.ts';
-import { type LogKind, slowRequests } from '../../../diagnostics/server-log/patterns/log-pattern.ts';
 import { etcdMessage } from '../../../inspect/model/about-etcd.ts';
 import type { ReportPart } from '../../../inspect/report/combined-report.ts';
+import { listLogClaims } from '../../../logs/claims.ts';
+import { type LogEvidence, readLogEvidence } from '../../../logs/evidence.ts';
+import type { LineStats } from '../../../logs/line-stats.ts';
+import { type LogKind, slowRequests } from '../../../logs/patterns/log-pattern.ts';
+import type { TextWatcher } from '../../../logs/sources/log-source.ts';
 import { isBreached, type Level } from '../../../model/core/severity.ts';
 import type { KnownLatency } from '../../../model/summary/usual-lines.ts';
 import { formatDiagnosticDetails } from '../../../report/diagnostic-report.ts';
 import type { InputFile } from '../../../system/input/input-files.ts';
+import { runToEnd } from '../../../system/progress.ts';
 
 export type LogReader = {
   /** Resolves when the file has been read, or rejected as another kind of file. */

@@ -1,5 +1,4 @@
 import { basename } from 'node:path';
-import type { LogEvidence } from '../../../diagnostics/server-log/evidence.ts';
 import { bundleFiles, bundleReports } from '../../../inspect/model/bundle-layout.ts';
 import {
   addEmptyFile,
@@ -8,6 +7,7 @@ import {
   createBundleScan,
   isConfigFile,
 } from '../../../inspect/saved/collect.ts';
+import type { LogEvidence } from '../../../logs/evidence.ts';
 import { formatStep } from '../../../model/core/step.ts';
 import { createFileKindError } from '../../../system/input/file-kinds.ts';
 import { createFailingStream, describeFileError } from '../../../system/input/input-error.ts';

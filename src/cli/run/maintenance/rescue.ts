@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
+import { findEmptyStart } from '../../../collector/background/watch-local-data.ts';
 import type { LocalConnection } from '../../../collector/wal/local-connection.ts';
-import { findEmptyStart } from '../../../diagnostics/auto/watch-local-data.ts';
 import { createWindowFeed } from '../../../loop/feed.ts';
 import { sampleFeed } from '../../../loop/measure.ts';
 import { isPresent } from '../../../model/core/step.ts';
