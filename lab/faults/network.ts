@@ -3,7 +3,7 @@ import { waitForLeader } from '../cluster/leadership.ts';
 import type { LabMember } from '../cluster/member.ts';
 import { addLearner } from '../cluster/membership.ts';
 import type { PeerLinks } from '../inject/peer-links.ts';
-import { sleep } from '../wait.ts';
+import { eventually, sleep } from '../wait.ts';
 import { type Fault, type Faults, listOthers } from './fault.ts';
 
 /** These entries are larger than the packets that still get through. */
@@ -61,6 +61,20 @@ export const networkFaults = {
     // etcd updates peer RTT every 30 seconds. With this baseline, one update comes soon after the first partition
     // and one during the second.
     timing: { intervalSeconds: 3, baselineSeconds: 19, watchSeconds: 11, recoveredSeconds: 120 },
+  },
+  'flapping-leader': {
+    description: 'six leaders in a row are cut off until another is elected',
+    ...breakLinks(async (links, _, cluster) => {
+      for (let round = 0; round < 6; round += 1) {
+        const leader = await waitForLeader(cluster);
+        isolate(links, leader, cluster);
+        await eventually(async () => (await waitForLeader(cluster)) !== leader, { label: 'another leader' });
+        links.healAll();
+        await sleep(4_000);
+      }
+    }),
+    // Leadership counts as stable after a minute without a change.
+    expected: { cause: 'leader-flapping', precededBy: ['partition'], settleSeconds: 65 },
   },
   'small-packets-only': {
     description: 'only small packets reach one follower',

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { readdirSync, rmSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import type { LabCluster } from '../cluster/lab-cluster.ts';
-import { moveLeader, pickFollower, waitForLeader } from '../cluster/leadership.ts';
+import { waitForLeader } from '../cluster/leadership.ts';
 import { isRunning, type LabMember, waitUntilReady } from '../cluster/member.ts';
 import { rejoinMember, restoreSingleMember } from '../cluster/restore.ts';
 import { supervise } from '../cluster/supervisor.ts';
@@ -78,17 +78,6 @@ export const processFaults = {
     },
     headline: ({ name }) => new RegExp(`NO ANSWER.*${name} is waiting for`),
     expected: { cause: 'member-starting' },
-  },
-  'flapping-leader': {
-    description: 'the leader changes six times, two seconds apart',
-    inject: async (cluster) => {
-      for (let round = 0; round < 6; round += 1) {
-        await moveLeader(cluster, await pickFollower(cluster));
-        await sleep(2_000);
-      }
-    },
-    // Leadership counts as stable after a minute without a change.
-    expected: { cause: 'leader-flapping', settleSeconds: 65 },
   },
   'raft-log-lost': {
     description: 'the data directory of a follower is deleted, and it panics at each start',

@@ -15,7 +15,7 @@ import { createSeededRandom } from '../seeded-scenario.ts';
 import { eventually, sleep } from '../wait.ts';
 import { startClients } from './clients.ts';
 import { failpointFlags, failpointSchedule } from './failpoint-faults.ts';
-import { recordOpenings } from './late-opening.ts';
+import { growCluster, recordOpenings, renewLeaseAhead } from './record-openings.ts';
 import { type AppliedFault, type FaultKind, runFiles, type Truth } from './truth.ts';
 
 export type RunOptions = {
@@ -37,6 +37,9 @@ export type ScheduledFault = Pick<AppliedFault, 'kind' | 'detail'> & {
   readonly role?: 'leader' | 'follower';
   /** Happens to another member while the fault lasts. */
   readonly during?: ScheduledFault;
+  /** It is repeated at once: on the same member, or on the next follower if it moves the leader. */
+  readonly times?: number;
+  readonly hadSkew?: boolean;
 };
 
 const plan = (kind: FaultKind, seconds: number, inject: Injector): ScheduledFault => ({ kind, seconds, inject });
@@ -88,15 +91,15 @@ const wideSchedule: readonly ScheduledFault[] = [
   }),
 ];
 
-const pastFaults: readonly (readonly [FaultKind, 'leader' | 'follower'])[] = [
+const pastFaults: readonly (readonly [FaultKind, 'leader' | 'follower', Partial<ScheduledFault>?])[] = [
   ['planned-reboot', 'leader'],
-  ['restart', 'follower'],
+  ['restart', 'follower', { times: 2 }],
   ['kill', 'leader'],
-  ['crash', 'follower'],
+  ['crash', 'follower', { hadSkew: true }],
   ['quorum-lost', 'leader'],
-  ['quorum-lost', 'follower'],
+  ['quorum-lost', 'follower', { hadSkew: true }],
   ['hung-disk', 'leader'],
-  ['move-leader', 'follower'],
+  ['move-leader', 'follower', { times: 4 }],
   ['freeze', 'leader'],
   ['peer-firewall', 'leader'],
   ['peer-firewall', 'follower'],
@@ -104,10 +107,10 @@ const pastFaults: readonly (readonly [FaultKind, 'leader' | 'follower'])[] = [
   ['slow-disk', 'follower'],
 ];
 
-const pastSchedule = pastFaults.flatMap(([kind, role]) =>
+const pastSchedule = pastFaults.flatMap(([kind, role, extra]) =>
   schedule
     .filter((one) => one.kind === kind)
-    .map((one) => ({ ...one, role }))
+    .map((one) => ({ ...one, role, ...extra }))
     .slice(0, 1),
 );
 
@@ -119,8 +122,8 @@ export async function recordRun(options: RunOptions): Promise<void> {
   const names = Array.from({ length: members }, (_, index) => `cp-${index + 1}`);
   const timeouts = { heartbeatMs: 500, electionMs: 5000 };
   const cluster = await startCluster({
-    members,
-    names,
+    members: faults === 'past' ? 1 : members,
+    names: faults === 'past' ? names.slice(0, 1) : names,
     version: '3.6',
     proxyPeers: true,
     // etcdoc does not take a path in /dev for a log file.
@@ -130,19 +133,11 @@ export async function recordRun(options: RunOptions): Promise<void> {
     ...(faults === 'past' && { extraArgs: ['--auto-compaction-retention=5m'] }),
     ...(faults === 'failpoints' && { failpoints: true, extraArgs: failpointFlags }),
   });
+  if (faults === 'past') return recordPast(cluster, names, options).finally(cluster.stop);
   const { stop, ...seen } = startClients(cluster.members);
-  const load = faults === 'past' ? startKubernetesLoad(cluster) : undefined;
   try {
     mkdirSync(directory, { recursive: true });
     for (const name of names) await createFakeKubernetes(cluster).putNode(name, 'ready');
-    if (faults === 'past') {
-      await sleep(60_000);
-      const applied = await applyFaults(cluster, seed, pastSchedule, (fault) =>
-        recordOpenings(cluster, fault, options),
-      );
-      const truth: Truth = { faults: applied, openedOn: names, acknowledgedAt: seen.acknowledgedAt, disk };
-      return writeFileSync(join(directory, runFiles.truth), gzipSync(JSON.stringify(truth)));
-    }
     const file = join(cluster.directory, 'recording.ndjson');
     const recorder = startChild(program, ['record', file, '--endpoints', cluster.endpoints.join()], `${file}.log`);
     await sleep(20_000);
@@ -158,8 +153,32 @@ export async function recordRun(options: RunOptions): Promise<void> {
     writeFileSync(join(directory, runFiles.truth), gzipSync(JSON.stringify(truth)));
   } finally {
     stop();
-    await load?.stop();
     await cluster.stop();
+  }
+}
+
+/** The cluster grows from one voter. The second member logs only warnings, and the log of the third is rotated. */
+async function recordPast(cluster: LabCluster, names: readonly string[], options: RunOptions): Promise<void> {
+  const { seed, disk, directory } = options;
+  const load = startKubernetesLoad(cluster);
+  let clients = startClients([...cluster.members]);
+  try {
+    mkdirSync(directory, { recursive: true });
+    for (const name of names) await createFakeKubernetes(cluster).putNode(name, 'ready', { bootId: '1' });
+    await sleep(45_000);
+    const growth = await growCluster(cluster, names.slice(1));
+    const { acknowledgedAt } = clients;
+    clients.stop();
+    clients = startClients(cluster.members);
+    const open = (fault: AppliedFault) => recordOpenings(cluster, fault, options);
+    await open(growth);
+    const faults = [growth, ...(await applyFaults(cluster, seed, pastSchedule, open))];
+    const writes = [...acknowledgedAt, ...clients.acknowledgedAt];
+    const truth: Truth = { faults, openedOn: names, quietMember: names[1], acknowledgedAt: writes, disk };
+    writeFileSync(join(directory, runFiles.truth), gzipSync(JSON.stringify(truth)));
+  } finally {
+    clients.stop();
+    await load.stop();
   }
 }
 
@@ -172,12 +191,18 @@ async function applyFaults(
   const random = createSeededRandom(seed, 'oracle');
   const faults: AppliedFault[] = [];
   for (const entry of random.shuffle(entries)) {
-    const leader = await waitForLeader(cluster);
-    const hasRole = (member: LabMember) => Number(entry.role === (member === leader ? 'leader' : 'follower'));
-    const order = random.shuffle(cluster.members).toSorted((a, b) => hasRole(b) - hasRole(a));
-    const applied = await applyFault(cluster, entry, order);
-    faults.push(...applied);
-    await (pauseAfter && applied[0] ? pauseAfter(applied[0]) : sleep(random.pick([15_000, 30_000, 45_000])));
+    if (entry.hadSkew) await renewLeaseAhead(cluster);
+    let order: readonly LabMember[] = [];
+    for (let round = 0; round < (entry.times ?? 1); round += 1) {
+      if (round > 0) await sleep(entry.kind === 'move-leader' ? 8000 : 25_000);
+      const leader = await waitForLeader(cluster);
+      const hasRole = (member: LabMember) => Number(entry.role === (member === leader ? 'leader' : 'follower'));
+      if (round === 0 || entry.kind === 'move-leader')
+        order = random.shuffle(cluster.members).toSorted((a, b) => hasRole(b) - hasRole(a));
+      faults.push(...(await applyFault(cluster, entry, order)));
+    }
+    const last = faults.at(-1);
+    await (pauseAfter && last ? pauseAfter(last) : sleep(random.pick([15_000, 30_000, 45_000])));
   }
   return faults;
 }
@@ -185,7 +210,7 @@ async function applyFaults(
 /** The fault hits the first of the `running` members. */
 async function applyFault(
   cluster: LabCluster,
-  { kind, detail, seconds, inject, during }: ScheduledFault,
+  { kind, detail, seconds, inject, during, hadSkew }: ScheduledFault,
   running: readonly LabMember[],
 ): Promise<readonly AppliedFault[]> {
   const { putNode } = createFakeKubernetes(cluster);
@@ -208,8 +233,7 @@ async function applyFault(
   if (node) await sleep(8000).then(() => putNode(node, 'ready', { bootId: String(recoveredAt) }));
   const uncordonedAt = node ? Date.now() : undefined;
   const hadElection = (await targets[0]?.api.status())?.term !== term;
-  return [
-    { kind, detail, members, leader, hadElection, startedAt, appliedAt, removedAt, recoveredAt, uncordonedAt },
-    ...others,
-  ];
+  const { name: nextLeader } = await waitForLeader(cluster);
+  const times = { startedAt, appliedAt, removedAt, recoveredAt, uncordonedAt };
+  return [{ kind, detail, members, leader, nextLeader, hadElection, hadSkew, ...times }, ...others];
 }

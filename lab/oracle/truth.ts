@@ -8,7 +8,7 @@ export type FaultKind =
   | ('kill' | 'crash' | 'power-cut' | 'freeze' | 'slow-disk' | 'hung-disk' | 'peer-firewall' | 'quorum-lost')
   | ('no-inbound' | 'no-outbound' | 'partial' | 'packet-loss' | 'client-port' | 'replace')
   | ('cpu-quota' | 'fsync-stalls' | 'disk-40ms' | 'nospace' | 'disk-full' | 'crash-loop' | 'defrag')
-  | ('slow-wal-write' | 'hung-backend' | 'failpoint');
+  | ('slow-wal-write' | 'hung-backend' | 'failpoint' | 'growth');
 
 /** A fault that was really applied. Times are epoch ms. */
 export type AppliedFault = {
@@ -18,6 +18,10 @@ export type AppliedFault = {
   readonly members: readonly string[];
   /** The leader when the fault began. */
   readonly leader: string;
+  /** The leader after the recovery. Older runs lack it. */
+  readonly nextLeader?: string | undefined;
+  /** A host whose clock is ahead renewed a lease shortly before. */
+  readonly hadSkew?: boolean | undefined;
   /** Whether the term changed. Older runs lack it. */
   readonly hadElection?: boolean | undefined;
   readonly startedAt: number;
@@ -38,6 +42,8 @@ export type Truth = {
   readonly isWide?: boolean;
   /** Instead of one recording, the run has one for each fault and each of these members. */
   readonly openedOn?: readonly string[] | undefined;
+  /** The member that logs only warnings. */
+  readonly quietMember?: string | undefined;
   /** Undefined if the members had only memory. */
   readonly disk?: FieldDisk | undefined;
   /** In the order of their start. A fault can begin during another. */

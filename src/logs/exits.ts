@@ -1,4 +1,5 @@
 import { formatBytes } from '../util/format.ts';
+import { stopSignal } from './events.ts';
 import { formatExampleLine } from './format-line.ts';
 import { copyString } from './parse/line-meta.ts';
 import type { LogLine } from './parse/log-entry.ts';
@@ -266,7 +267,6 @@ function parseOomKill(line: string, at: number | undefined): ServiceEvent | unde
   return toExitEvent({ role: 'kill', at, exitCode: sigkill, kind: outOfMemory, text }, 'the kernel');
 }
 
-const stopSignal = /^received signal; shutting down|^(?:pkg\/)?osutil: received \w+ signal, shutting down/;
 /** etcd logs these as warnings, but exits afterwards. */
 const fatalWarning =
   /^(?:failed to verify flags|failed to start(?: etcd|$)|failed to bootstrap; |server error$|(?:etcdmain: )?(?:error verifying flags|--initial-cluster (?:must include|has )))/;

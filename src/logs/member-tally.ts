@@ -1,5 +1,6 @@
 import { crashLoopExits, maxBackoffSeconds, maxLoopRunSeconds } from '../model/history/episodes/crash-loop.ts';
 import type { LoggedRuns, ProbeEvidence } from '../model/sample/log-sample.ts';
+import { type ServerEvent, toServerEvents } from './events.ts';
 import {
   describeServerExit,
   type ExitReport,
@@ -11,13 +12,13 @@ import {
   type ServiceEvent,
   toExitReport,
 } from './exits.ts';
-import { createRoutineTest, type Milestone, type RoutineTest, toMilestone } from './lifecycle.ts';
+import { createRoutineTest, type RoutineTest } from './lifecycle.ts';
 import { addLineStats, type KindResolver, type LineStats, toLineStats, toLogLine } from './line-stats.ts';
 import type { LogLine } from './parse/log-entry.ts';
 import { clientFailures, type LogKind, type LogPattern } from './patterns/log-pattern.ts';
 import { extractLoggedSeconds, matchLogPattern } from './patterns/match-pattern.ts';
 import { startPattern } from './patterns/server.ts';
-import { createRaftState, mergeRaftStates, type RaftState, trackElection, trackPeer } from './raft-state.ts';
+import { createRaftState, mergeRaftStates, type RaftState, trackLostPeer, trackRaftEvent } from './raft-state.ts';
 import { findProbeEvidence, isFailedCheck, listRuns } from './runs.ts';
 import { readLargeResponse } from './slow-requests.ts';
 
@@ -27,10 +28,11 @@ export type MemberTally = {
   readonly raft: RaftState;
   reports: ExitReport[];
   starts: number[];
-  milestones: Milestone[];
+  /** A member repeats some events throughout an outage. They have their own limit, so that its start is kept. */
+  readonly events: Readonly<Record<'single' | 'repeated', ServerEvent[]>>;
   /** When it last failed a request to /health, /livez or /readyz. */
   failedChecks: number[];
-  /** Transient messages, which are counted once the milestones around them are known. */
+  /** Transient messages, which are counted once the events around them are known. */
   pending: { readonly kind: LogKind; readonly line: LogLine }[];
   lastStart?: Position | undefined;
   /** The time of its oldest line. */
@@ -58,6 +60,8 @@ export type MemberLogSummary = Pick<MemberTally, 'restartCounter' | 'lastStart'>
   readonly servingAt: number;
   readonly compactedAt: number;
   readonly raft: RaftState;
+  /** The most recent events, oldest first. */
+  readonly events: readonly ServerEvent[];
   /** The most recent exits, oldest first. */
   readonly exits: readonly ServerExit[];
   readonly history: LoggedRuns;
@@ -83,7 +87,7 @@ type Place = Pick<ExitReport, 'log' | 'order'>;
 const maxReports = 2000;
 const maxStarts = 100_000;
 const maxExits = 20;
-const maxMilestones = 400;
+const maxEvents = 1000;
 const maxPending = 1000;
 
 export const unfinishedStartKind: LogKind = {
@@ -113,7 +117,7 @@ export const createMemberTally = (): MemberTally => ({
   raft: createRaftState(),
   reports: [],
   starts: [],
-  milestones: [],
+  events: { single: [], repeated: [] },
   failedChecks: [],
   pending: [],
 });
@@ -122,9 +126,9 @@ export function tallyLine(tally: MemberTally, line: LogLine, place: Place, resol
   const { at } = line;
   trackIdentity(tally, line);
   const pattern = matchLogPattern(line);
+  for (const event of toServerEvents(line, pattern)) addEvent(tally, event, line);
   const report = toExitReport(line, pattern);
   if (report !== undefined) {
-    if (report.kind === exitKinds.stopped) addMilestone(tally, { type: 'stop', at: at ?? 0 });
     addExitReport(tally, { ...report, ...place });
     return;
   }
@@ -134,18 +138,14 @@ export function tallyLine(tally: MemberTally, line: LogLine, place: Place, resol
     addLineStats(tally.kinds, pattern, measureRequest(pattern, line));
     return;
   }
-  const milestone = toMilestone(line);
-  if (milestone !== undefined) addMilestone(tally, milestone);
-  if (line.level !== 'warning') trackElection(tally.raft, line);
-  if (milestone?.type === 'peerActive') trackPeer(tally.raft, line, 'connectedAt');
   if (pattern === undefined) return;
-  if (pattern.id === 'peer-lost') trackPeer(tally.raft, line, 'lostAt');
+  if (pattern.id === 'peer-lost') trackLostPeer(tally.raft, line);
   if (at !== undefined && isFailedCheck(line)) addFailedCheck(tally, at);
   if (pattern === startPattern) addStart(tally, { at, ...place });
   if (!pattern.isTransient) addLineStats(tally.kinds, pattern, toLineStats(line, extractLoggedSeconds(pattern, line)));
   else if (tally.pending.push({ kind: resolveKind(pattern, line), line }) >= maxPending) {
     const oldest = tally.pending.sort((a, b) => (a.line.at ?? 0) - (b.line.at ?? 0)).splice(0, maxPending / 2);
-    countPending(tally.kinds, oldest, tally.milestones);
+    countPending(tally.kinds, oldest, listTallyEvents([tally]));
   }
 }
 
@@ -196,13 +196,13 @@ export function summarizeTallies(
   canBeMixed: boolean,
 ): MemberLogSummary {
   const kinds = new Map<LogKind, LineStats>();
-  const milestones = parts.flatMap((part) => part.milestones);
+  const events = listTallyEvents(parts);
   for (const part of parts) {
     for (const [kind, stats] of part.kinds) addLineStats(kinds, kind, stats);
     countPending(
       kinds,
       part.pending.filter(({ kind, line }) => !isPlanned(kind, line)),
-      milestones,
+      events,
     );
   }
   const exits = groupExitReports(parts.flatMap(({ reports }) => reports));
@@ -218,6 +218,7 @@ export function summarizeTallies(
   const history = listRuns(starts, exits, lastLogged.reduce<Position | undefined>(pickLater, undefined)?.log);
   return {
     kinds,
+    events,
     history,
     probe:
       last &&
@@ -307,21 +308,34 @@ function withLastLine(report: ExitReport, line: LogLine | undefined): ExitReport
   return line && (line.at ?? 0) <= (at % 1000 === 0 ? at + 999 : at) ? { ...report, lastLine: line } : report;
 }
 
-function addMilestone(tally: MemberTally, milestone: Milestone): void {
-  if (milestone.type === 'serving') tally.servingAt = Math.max(tally.servingAt ?? 0, milestone.at);
-  if (tally.milestones.push(milestone) < maxMilestones) return;
-  // Lines are judged before their milestones are dropped.
-  const cutoff = tally.milestones.sort((a, b) => a.at - b.at)[maxMilestones / 2]?.at ?? 0;
+const repeatedKinds: ReadonlySet<ServerEvent['kind']> = new Set(['pre-vote', 'vote', 'probe-failed'] as const);
+const untalliedKinds: ReadonlySet<ServerEvent['kind']> = new Set([
+  'vote-request',
+  'vote-answer',
+  'slow-fsync',
+  'late-heartbeat',
+] as const);
+
+export const listTallyEvents = (parts: readonly MemberTally[]): readonly ServerEvent[] =>
+  parts.flatMap(({ events }) => [...events.repeated, ...events.single]).sort((a, b) => a.at - b.at);
+
+function addEvent(tally: MemberTally, event: ServerEvent, line: LogLine): void {
+  trackRaftEvent(tally.raft, event, line);
+  if (event.kind === 'serving') tally.servingAt = Math.max(tally.servingAt ?? 0, event.at);
+  const events = tally.events[repeatedKinds.has(event.kind) ? 'repeated' : 'single'];
+  if (untalliedKinds.has(event.kind) || events.push(event) < maxEvents) return;
+  // Lines are judged before their events are dropped.
+  const cutoff = events.sort((a, b) => a.at - b.at)[maxEvents / 2]?.at ?? 0;
   const { old = [], recent = [] } = Object.groupBy(tally.pending, ({ line }) =>
     (line.at ?? 0) <= cutoff ? 'old' : 'recent',
   );
-  countPending(tally.kinds, old, tally.milestones);
+  countPending(tally.kinds, old, listTallyEvents([tally]));
   tally.pending = recent;
-  tally.milestones.splice(0, maxMilestones / 4);
+  events.splice(0, maxEvents / 4);
 }
 
-function countPending(kinds: MemberTally['kinds'], pending: MemberTally['pending'], milestones: readonly Milestone[]) {
-  const isRoutine = createRoutineTest(milestones);
+function countPending(kinds: MemberTally['kinds'], pending: MemberTally['pending'], events: readonly ServerEvent[]) {
+  const isRoutine = createRoutineTest(events);
   for (const { kind, line } of pending) if (!isRoutine(kind, line)) addLineStats(kinds, kind, toLineStats(line));
 }
 
@@ -340,7 +354,6 @@ function addStart(tally: MemberTally, position: Position): void {
   const { at } = position;
   tally.lastStart = pickLater(tally.lastStart, position);
   if (at === undefined) return;
-  addMilestone(tally, { type: 'start', at });
   if (tally.starts.push(at) > maxStarts) tally.starts = tally.starts.toSorted((a, b) => a - b).slice(-maxStarts / 2);
 }
 

@@ -1,5 +1,10 @@
-import { formatDuration, formatInteger, joinLabels, plural } from '../util/format.ts';
+import { listLostConnections } from '../model/history/past/absences.ts';
+import { listLeaderlessSpans } from '../model/history/past/evidence.ts';
+import { dateQuorumLoss } from '../model/history/past/outages.ts';
+import { formatSpanSeconds } from '../model/history/streak.ts';
+import { formatInteger, joinLabels, plural } from '../util/format.ts';
 import { formatDayTime } from '../util/time.ts';
+import { isStoredEvent } from './events.ts';
 import type { MemberEvidence } from './evidence.ts';
 import { type LineStats, toLineStats } from './line-stats.ts';
 import type { LogKind } from './patterns/log-pattern.ts';
@@ -14,7 +19,7 @@ export type QuorumLoss = {
   readonly since: number | undefined;
   /** Undefined if it lasts until the end of the log. */
   readonly until: number | undefined;
-  /** False if the log does not show how the outage began. */
+  /** False if the log does not show when the outage began. */
   readonly isStartKnown: boolean;
   /** The terms that have passed since its last entry, if there are too many for a normal election. */
   readonly failedTerms: number | undefined;
@@ -28,7 +33,7 @@ const maxDelayMs = 60_000;
 
 /** The members whose outage goes on, or else those that had one. The latest comes first. */
 export function listQuorumLosses(members: readonly MemberEvidence[]): readonly QuorumLoss[] {
-  const losses = members.flatMap((member) => findQuorumLoss(member) ?? []);
+  const losses = members.flatMap((member) => findLastLoss(member) ?? []);
   const ongoing = losses.filter(({ until }) => until === undefined);
   return (ongoing.length > 0 ? ongoing : losses).toSorted((a, b) => (b.campaigns.last ?? 0) - (a.campaigns.last ?? 0));
 }
@@ -52,7 +57,7 @@ export function describeQuorumLoss(loss: QuorumLoss, scope: string, members: rea
   };
 }
 
-function findQuorumLoss(member: MemberEvidence): QuorumLoss | undefined {
+function findLastLoss(member: MemberEvidence): QuorumLoss | undefined {
   const { kinds, raft } = member;
   const failedTerms = countFailedTerms(raft);
   const lastRequest = failedTerms === undefined ? undefined : raft.campaign;
@@ -84,14 +89,22 @@ function findQuorumLoss(member: MemberEvidence): QuorumLoss | undefined {
 
 function toPastLoss(member: MemberEvidence, campaigns: LineStats): QuorumLoss {
   const { since, last = 0 } = campaigns;
-  const electedAt = member.raft.leader?.at ?? 0;
-  const until = electedAt >= last && electedAt - last <= maxDelayMs ? electedAt : last;
-  return { member, campaigns, since, until, isStartKnown: true, failedTerms: undefined, missingPeers: [] };
+  const loss = { member, campaigns, failedTerms: undefined, missingPeers: [] };
+  const logged = member.events.filter(isStoredEvent);
+  const span = listLeaderlessSpans(logged).findLast(({ from, to }) => from <= last && to >= last);
+  // The campaigns are all that is left if a filter hides the election, or if the member stopped before it.
+  if (span === undefined || last === 0 || span.to - last > maxDelayMs)
+    return { ...loss, since, until: last, isStartKnown: false };
+  const asked = [...member.raft.peers].filter(([, { askedAt = 0 }]) => askedAt >= span.from);
+  const losses = listLostConnections(logged, [member.id ?? '', ...asked.map(([id]) => id)]);
+  const { from, isPartial } = dateQuorumLoss(span, [...losses.values()]);
+  return { ...loss, since: from, until: span.to, isStartKnown: !isPartial };
 }
 
 function formatPeriod({ since, until, isStartKnown, failedTerms }: QuorumLoss): string {
   if (since === undefined) return '';
-  if (until !== undefined) return ` for ${formatDuration((until - since) / 1000)} from ${formatDayTime(since)}`;
+  if (until !== undefined)
+    return ` for ${formatSpanSeconds((until - since) / 1000, !isStartKnown)} from ${formatDayTime(since)}`;
   return ` since ${isStartKnown && failedTerms === undefined ? '' : 'at least '}${formatDayTime(since)}`;
 }
 

@@ -1,3 +1,4 @@
+import type { ServerEvent } from './events.ts';
 import { getMessageWithError, getPeerId } from './format-line.ts';
 import { copyString } from './parse/line-meta.ts';
 import type { LogLine } from './parse/log-entry.ts';
@@ -23,31 +24,27 @@ const maxPeers = 50;
 
 export const createRaftState = (): RaftState => ({ peers: new Map() });
 
-const raftMessage =
-  /(?:elected leader|changed leader from \w+ to) (?<leader>\w{1,16}) at|(?<won>became leader) at|\[logterm: (?<logTerm>\d+), index: \d+\] sent (?:Msg(?<pre>Pre)?V|v)ote request to (?<asked>\w{1,16}) at|received (?:Msg(?:Pre)?VoteResp|vote) (?:rejection )?from (?<answered>\w{1,16}) at/;
-
-export function trackElection(state: RaftState, line: LogLine): void {
-  const { message, at = 0 } = line;
-  const index = message.indexOf(' at term ');
-  if (index < 0) return;
-  const { leader, won, logTerm, pre, asked, answered } = raftMessage.exec(message)?.groups ?? {};
-  const term = Number.parseInt(message.slice(index + ' at term '.length), 10);
-  if (Number.isNaN(term)) return;
-  if (leader !== undefined && isLater({ at, term }, state.leader)) state.leader = { at, id: leader, term };
-  if (won !== undefined && line.level !== 'unknown' && isLater({ at, term }, state.victory))
+export function trackRaftEvent(state: RaftState, event: ServerEvent, line: LogLine): void {
+  const { kind, at, memberId: id, term = 0, logTerm } = event;
+  if (kind === 'victory' && line.level !== 'unknown' && isLater({ at, term }, state.victory))
     state.victory = { at, term };
-  if (answered !== undefined) notePeer(state, answered, 'answeredAt', at);
-  if (asked === undefined) return;
-  notePeer(state, asked, 'askedAt', at);
-  // A pre-vote does not raise the term.
-  if (pre === undefined && isLater({ at, term }, state.campaign))
-    state.campaign = { at, term, logTerm: Number(logTerm), line };
+  if (id === undefined) return;
+  if (kind === 'leader' && isLater({ at, term }, state.leader)) state.leader = { at, id, term };
+  if (logTerm !== undefined && isLater({ at, term }, state.campaign)) state.campaign = { at, term, logTerm, line };
+  const peerEvent = peerEvents[kind];
+  if (peerEvent !== undefined) notePeer(state, id, peerEvent, at);
 }
 
-export function trackPeer(state: RaftState, line: LogLine, event: 'connectedAt' | 'lostAt'): void {
+const peerEvents: Readonly<Partial<Record<ServerEvent['kind'], PeerEvent>>> = {
+  'peer-back': 'connectedAt',
+  'vote-request': 'askedAt',
+  'vote-answer': 'answeredAt',
+};
+
+export function trackLostPeer(state: RaftState, line: LogLine): void {
   const id = getPeerId(line);
-  const peer = id === undefined ? undefined : notePeer(state, id, event, line.at ?? 0);
-  if (peer === undefined || peer.host !== undefined || event !== 'lostAt') return;
+  const peer = id === undefined ? undefined : notePeer(state, id, 'lostAt', line.at ?? 0);
+  if (peer === undefined || peer.host !== undefined) return;
   const host = /dial tcp (\S{1,260}?:\d+): /.exec(getMessageWithError(line))?.[1];
   if (host !== undefined) peer.host = copyString(host);
 }

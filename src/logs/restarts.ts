@@ -1,10 +1,11 @@
 import { getQuorumSize } from '../model/sample/access.ts';
 import { formatDuration, joinLabels } from '../util/format.ts';
+import type { ServerEvent } from './events.ts';
 import { exitKinds } from './exits.ts';
 import { getPeerId } from './format-line.ts';
-import { isConnectionError, type Milestone, type RoutineTest, settleMs, startupMs } from './lifecycle.ts';
+import { isConnectionError, type RoutineTest, settleMs, startupMs } from './lifecycle.ts';
 import { type LineStats, toLineStats, toLogLine } from './line-stats.ts';
-import type { MemberTally } from './member-tally.ts';
+import { listTallyEvents, type MemberTally } from './member-tally.ts';
 import { type LogKind, peerLoss } from './patterns/log-pattern.ts';
 
 export type MemberLog = {
@@ -54,12 +55,12 @@ export function reviewRestarts(logs: readonly MemberLog[]): RestartReview {
     const limitNote = `Restarts are not compared among more than ${maxMembers} members, so a planned one can look like a failure. Pass the logs of one cluster.`;
     return { planned: [], overlap: undefined, limitNote };
   }
-  const milestones = new Map(logs.map(({ id, parts }) => [id, sortMilestones(parts)]));
+  const events = new Map(logs.map(({ id, parts }) => [id, listTallyEvents(parts)]));
   const restarts = logs.flatMap(listCleanRestarts).toSorted((a, b) => a.stoppedAt - b.stoppedAt);
   const listContacts = (id: string, { startedAt, servingAt }: CleanRestart, withinMs = startupMs) => {
-    const isContact = ({ type, at }: Milestone) =>
-      type === 'peerActive' && at >= startedAt - skewMs && at <= servingAt + withinMs;
-    return new Set((milestones.get(id) ?? []).filter(isContact).flatMap(({ peer }) => peer ?? []));
+    const isContact = ({ kind, at }: ServerEvent) =>
+      kind === 'peer-back' && at >= startedAt - skewMs && at <= servingAt + withinMs;
+    return new Set((events.get(id) ?? []).filter(isContact).flatMap(({ memberId }) => memberId ?? []));
   };
   const outages = restarts.flatMap((restart) => {
     const peers = listContacts(restart.id, restart).add(restart.id);
@@ -106,23 +107,20 @@ export function describeRestarts(planned: readonly CleanRestart[]): string {
   return `clean rolling restart of ${joinLabels(members)}, each down for at most ${longest}`;
 }
 
-const sortMilestones = (parts: readonly MemberTally[]): readonly Milestone[] =>
-  parts.flatMap(({ milestones }) => milestones).toSorted((a, b) => a.at - b.at);
-
 function listCleanRestarts({ label, id, parts }: MemberLog): readonly CleanRestart[] {
   if (id === undefined) return [];
-  const milestones = sortMilestones(parts).filter(({ at }) => at > 0);
+  const events = listTallyEvents(parts).filter(({ at }) => at > 0);
   const failures = parts.flatMap(({ reports }) => reports).filter(({ kind }) => kind !== exitKinds.stopped);
-  const findNext = (type: Milestone['type'], after: number) =>
-    milestones.find((next) => next.type === type && next.at > after)?.at ?? Number.POSITIVE_INFINITY;
-  return milestones.flatMap(({ type, at: stoppedAt }) => {
-    if (type !== 'stop') return [];
+  const findNext = (kind: ServerEvent['kind'], after: number) =>
+    events.find((next) => next.kind === kind && next.at > after)?.at ?? Number.POSITIVE_INFINITY;
+  return events.flatMap(({ kind, at: stoppedAt }) => {
+    if (kind !== 'stop') return [];
     const startedAt = findNext('start', stoppedAt);
     const servingAt = findNext('serving', startedAt - 1);
     const isFirstAttempt = servingAt < findNext('start', startedAt);
     if (!isFirstAttempt || failures.some(({ at = 0 }) => at >= stoppedAt - skewMs && at <= servingAt)) return [];
-    const transferredAt = milestones.find(
-      (other) => other.type === 'transfer' && other.at > stoppedAt - skewMs && other.at < startedAt,
+    const transferredAt = events.find(
+      (other) => other.kind === 'transfer' && other.at > stoppedAt - skewMs && other.at < startedAt,
     )?.at;
     return [{ label, id, stoppedAt, startedAt, servingAt, transferredAt }];
   });

@@ -119,7 +119,7 @@ describe('a start, a stop or an election', () => {
   const joined = waiting + makeLogLine(9, 'peer became active', peer);
   const campaigns = repeat(3, (index) => makeLogLine(index, '1 is starting a new election at term 2'));
   const elected = makeLogLine(4, 'raft.node: 1 elected leader 2 at term 3');
-  const voted = makeLogLine(3, '1 [term: 2] received a MsgVote message with higher term from 2');
+  const voted = makeLogLine(3, '1 [logterm: 2, index: 9, vote: 0] cast MsgVote for 2 [logterm: 2, index: 9] at term 3');
   const lost = makeLogLine(3, 'raft.node: 1 lost leader 3 at term 3') + elected;
   const stop = makeLogLine(60, 'received signal; shutting down');
 
@@ -153,7 +153,7 @@ describe('a start, a stop or an election', () => {
     [
       'with a late winner',
       campaigns + makeLogLine(100, 'raft.node: 1 elected leader 2 at term 3'),
-      /^critical no quorum for 2s from/,
+      /^critical no quorum for at least 2s from/,
     ],
     [
       'that a later stall cannot have caused',

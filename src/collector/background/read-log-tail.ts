@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { buildLogRows } from '../../logs/assess.ts';
+import { toServerEvents } from '../../logs/events.ts';
 import { type MemberEvidence, readLogEvidence } from '../../logs/evidence.ts';
 import { describeServerExit, exitKinds, findProbableReason, type ServerExit } from '../../logs/exits.ts';
 import { formatExitLine, getMessageWithError } from '../../logs/format-line.ts';
@@ -196,7 +197,9 @@ export async function readBootstrap({ location }: LocalServer, createdAt: number
 }
 
 /** Once raft is running, probing the peer port reveals more than the log does. */
-const raftRunning = /became (?:follower|candidate|leader)|elected leader|ready to serve/;
+const isRaftRunning = (line: LogLine): boolean =>
+  line.message.includes('became follower') ||
+  toServerEvents(line, undefined).some(({ kind }) => kind === 'vote' || kind === 'leader' || kind === 'serving');
 
 /** The last start of a local etcd, if its log ends before raft runs. */
 export async function readUnfinishedStart(
@@ -206,7 +209,7 @@ export async function readUnfinishedStart(
   let start: { readonly at: number; readonly last: LogLine } | undefined;
   const onLine = (line: LogLine) => {
     const at = matchLogPattern(line) === startPattern ? line.at : start?.at;
-    const hasEnded = line.level === 'fatal' || raftRunning.test(line.message) || parseSlowRequest(line) !== undefined;
+    const hasEnded = line.level === 'fatal' || isRaftRunning(line) || parseSlowRequest(line) !== undefined;
     start = at === undefined || hasEnded ? undefined : { at, last: line };
   };
   if (!(await scanLog(server, { tail: exitTail }, signal, onLine)) || start === undefined) return undefined;

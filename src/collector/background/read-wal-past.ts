@@ -1,16 +1,16 @@
 import { join } from 'node:path';
-import { decodeRequestDetails } from '../../inspect/entries/request-details.ts';
-import { lookBackSeconds, type WalEvent, type WalPast } from '../../model/sample/past-sample.ts';
+import { lookBackSeconds, type PastSample, type WalEvent, type WalPast } from '../../model/sample/past-sample.ts';
 import { toDisposable } from '../../system/disposable.ts';
 import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
-import { shorten } from '../../text/shorten.ts';
-import { parseLeaseRenewal, parseNodeState } from '../etcd-files/kubernetes-objects.ts';
-import { readAnnouncement, readRequest } from '../etcd-files/raft-requests.ts';
+import { parseLeaseRenewal } from '../etcd-files/kubernetes-objects.ts';
+import { readRequest } from '../etcd-files/raft-requests.ts';
+import { hasValidChecksum, type WalRecord } from '../etcd-files/record-parser.ts';
 import type { IsServerName } from '../etcd-files/server-names.ts';
 import { parseFirstIndex, type RaftEntry, readRaftEntry } from '../etcd-files/wal-file.ts';
 import { type DataLocation, listSegments, openSegment, resolveWalDirectory } from '../wal/wal-files.ts';
 import { generateWeights } from '../wal/wal-sampler.ts';
 import { createWriteCounter, type WalListener } from '../wal/write-counter.ts';
+import { createWalEventTracker, isKeyWrite } from './wal-events.ts';
 
 /** The past ends where the samples begin: at wall time `until`, with the entry `lastIndex`. */
 type WalPastOptions = {
@@ -28,32 +28,56 @@ const maxEvents = 1000;
 const periodAges = [600, 300, 120, 60, 40, 20, 10, 0];
 /** The tolerated clock skew of other hosts. */
 const maxSkewMs = 5000;
+/** A smaller jump of the clock is not taken for a pause. */
+const minJumpMs = 4000;
 /** Kubernetes renews some lease more often than this. */
 const maxUndatedMs = 30_000;
 
-/** Throws if the WAL cannot be read, or if its entries cannot be dated. */
-export async function readWalPast(location: DataLocation, options: WalPastOptions): Promise<WalPast> {
-  const { until, lastIndex, signal } = options;
+type WalResult = Pick<PastSample, 'wal' | 'walProblem' | 'fullAfter'>;
+
+/** Throws if the WAL cannot be read. */
+export async function readWalPast(location: DataLocation, options: WalPastOptions): Promise<WalResult> {
+  const { until } = options;
   const directory = await resolveWalDirectory(location);
   const { names, writtenAt } = await pickSegments(directory, options);
   const timeline = createWalTimeline(options);
+  let disarmedIn: string | undefined;
   for (const name of names) {
-    using segment = toDisposable(await openSegment(directory, name));
-    do {
-      signal.throwIfAborted();
-      await segment.load();
-      for (let record = segment.next(false); record !== undefined; record = segment.next(false)) {
-        const entry = record.type === 'entry' ? readRaftEntry(record.data) : undefined;
-        if (entry !== undefined && entry.index <= lastIndex) timeline.add(entry);
-      }
-    } while (segment.hasMore());
+    const alarms = timeline.countEndedAlarms();
+    await readEntries(directory, name, options, timeline.add);
+    if (timeline.countEndedAlarms() > alarms) disarmedIn = name;
   }
-  const { isAhead, ...past } = timeline.finish();
-  const lastTickAt = past.ticks.at(-1)?.[0];
-  if (isAhead) throw new Error("its timestamps are ahead of this host's clock");
-  if (lastTickAt === undefined || Math.min(until, writtenAt) - lastTickAt > maxUndatedMs)
-    throw new Error('it has no recent timestamps from Kubernetes');
-  return past;
+  const { isAhead, ...wal } = timeline.finish();
+  const isDated = Math.min(until, writtenAt) - (wal.ticks.at(-1)?.[0] ?? -Infinity) <= maxUndatedMs;
+  if (isDated && !isAhead) return { wal };
+  const walProblem = isAhead
+    ? "its timestamps are ahead of this host's clock"
+    : 'it has no recent timestamps from Kubernetes';
+  return { walProblem, fullAfter: (disarmedIn && (await findFirstWriteBound(directory, disarmedIn))) || undefined };
+}
+
+async function readEntries(
+  directory: string,
+  name: string,
+  { lastIndex, signal }: WalPastOptions,
+  add: (entry: RaftEntry, record: WalRecord) => void,
+): Promise<void> {
+  using segment = toDisposable(await openSegment(directory, name));
+  do {
+    signal.throwIfAborted();
+    await segment.load();
+    for (let record = segment.next(false); record !== undefined; record = segment.next(false)) {
+      const entry = record.type === 'entry' ? readRaftEntry(record.data) : undefined;
+      if (entry !== undefined && entry.index <= lastIndex) add(entry, record);
+    }
+  } while (segment.hasMore());
+}
+
+/** A file gets its first entry after the last write to the one before it, or else after its own creation. */
+async function findFirstWriteBound(directory: string, name: string): Promise<number> {
+  const previous = (await listSegments(directory)).findLast((other) => other < name);
+  const { mtimeMs, birthtimeMs } = await guardedFs.stat(join(directory, previous ?? name));
+  return Math.floor(previous === undefined ? birthtimeMs : mtimeMs);
 }
 
 /** Returns the newest files that were written in the window, oldest first. */
@@ -69,10 +93,6 @@ async function pickSegments(directory: string, { until, lastIndex }: WalPastOpti
   }
   return { names, writtenAt };
 }
-
-/** The first byte of a put, a delete and a transaction. */
-const isKeyWrite = (firstByte: number | undefined): boolean =>
-  firstByte === 0x22 || firstByte === 0x2a || firstByte === 0x32;
 
 /** Node leases are left out, because each has the clock of its own node. */
 const clockKeys = '/leases/kube-system/';
@@ -92,7 +112,7 @@ const decodedPerSecond = { lastMinute: 64, earlier: 8 };
 function createWalTimeline({ until, skipNodes, isServerName }: WalPastOptions) {
   const from = until - lookBackSeconds * 1000;
   const counter = createWriteCounter(true, isServerName);
-  const tracker = createEventTracker();
+  const tracker = createWalEventTracker();
   const ticks: [at: number, writes: number, bytes: number][] = [];
   const writers: WalPast['writers'][number][] = [];
   const periodEnds = periodAges.map((age) => until - age * 1000);
@@ -103,6 +123,10 @@ function createWalTimeline({ until, skipNodes, isServerName }: WalPastOptions) {
   /** After an election, the writes that had to wait belong to the next tick. */
   let isDeferring = false;
   let [writes, bytes] = [0, 0];
+  let current: WalRecord | undefined;
+  /** The first renewal of each lease since the clock last advanced. */
+  const renewals = new Map<string, number>();
+  const undated = new Set<number>();
 
   function closePeriods(before: number): void {
     for (let end = periodEnds[0]; end !== undefined && end <= before; end = periodEnds[0]) {
@@ -127,6 +151,7 @@ function createWalTimeline({ until, skipNodes, isServerName }: WalPastOptions) {
     const at = Math.floor(Math.min(timestamp, until) / 1000) * 1000;
     if (at <= clock || timestamp > Date.now() + maxSkewMs) return;
     clock = at;
+    renewals.clear();
     if (at < from) return;
     if (!isDeferring || ticks.length === 0) closeTick();
     isDeferring = false;
@@ -135,12 +160,28 @@ function createWalTimeline({ until, skipNodes, isServerName }: WalPastOptions) {
     weights = generateWeights(until - at <= 60_000 ? decodedPerSecond.lastMinute : decodedPerSecond.earlier);
   }
 
+  /**
+   * A timestamp from a host whose clock is ahead looks like a pause. The other hosts then keep renewing their leases
+   * with times within that pause, while the clock stands still.
+   */
+  function checkForJump(key: string, timestamp: number): void {
+    const first = renewals.getOrInsert(key, timestamp);
+    if (timestamp - first < minJumpMs || timestamp >= clock) return;
+    const index = ticks.findLastIndex(([at]) => at <= timestamp);
+    if ((ticks[index + 1]?.[0] ?? 0) - (ticks[index]?.[0] ?? Infinity) < minJumpMs) return;
+    for (const [at] of ticks.slice(index)) undated.add(at);
+  }
+
   const listener: WalListener = {
     onWrite(key, scope, write, changedAt = 0) {
       if (write.kind !== 'put') return;
-      const renewedAt = key.includes(clockKeys) ? parseLeaseRenewal(write.value) : undefined;
-      advanceClock(Math.max(changedAt * 1000, renewedAt ?? 0));
-      if (scope.resource === 'nodes' && !skipNodes) tracker.addNode(key, write.value, clock);
+      const isLease = key.includes(clockKeys);
+      const isNode = scope.resource === 'nodes' && !skipNodes;
+      const timestamp = Math.max(changedAt * 1000, (isLease && parseLeaseRenewal(write.value)) || 0);
+      if (!(isLease || isNode || timestamp >= clock + 1000) || !current || !hasValidChecksum(current)) return;
+      advanceClock(timestamp);
+      if (isLease) checkForJump(key, timestamp);
+      if (isNode) tracker.addNode(key, write.value, clock);
     },
     onMissed: () => {},
   };
@@ -159,60 +200,27 @@ function createWalTimeline({ until, skipNodes, isServerName }: WalPastOptions) {
   const isNearWindow = (data: Uint8Array): boolean => (clock === 0 || clock > from - 600_000) && isAlwaysDecoded(data);
 
   return {
-    add(entry: RaftEntry): void {
+    /** Checksums are expensive, so only an entry that can become an event or a tick is verified. */
+    add(entry: RaftEntry, record: WalRecord): void {
+      if (tracker.isNotable(entry) && !hasValidChecksum(record)) return;
+      current = record;
       if (tracker.addEntry(entry, clock) === 'election' && !isDeferring) {
         closeTick();
         isDeferring = true;
       }
-      if (entry.type === 0 && isKeyWrite(entry.data[0])) addWrite(entry);
+      if (isKeyWrite(entry)) addWrite(entry);
     },
+    countEndedAlarms: (): number => tracker.events.filter(({ kind }) => kind === 'nospace-disarmed').length,
     finish() {
       closeTick();
       closePeriods(until);
       const start = ticks[0]?.[0] ?? until;
-      const events = tracker.events.filter(({ at, node }) => at >= start || node !== undefined).slice(-maxEvents);
+      const events = [...tracker.events, ...Array.from(undated, (at): WalEvent => ({ kind: 'hole', at }))]
+        .filter(({ at, kind }) => at >= start || kind === 'cordon' || kind === 'uncordon')
+        .sort((a, b) => a.at - b.at)
+        .slice(-maxEvents);
       // One object can have any timestamp, but a wrong clock keeps writing new ones.
       return { ticks, events, writers, isAhead: futureCount >= 3 };
-    },
-  };
-}
-
-/** Finds elections, member starts, missing entries and cordon changes. */
-function createEventTracker() {
-  const events: WalEvent[] = [];
-  const added = new Set<string | undefined>();
-  const cordoned = new Set<string>();
-  let last: Pick<RaftEntry, 'term' | 'index'> | undefined;
-
-  function addMemberEntry(entry: RaftEntry, at: number): void {
-    const change = entry.type === 0 ? undefined : decodeRequestDetails(entry);
-    if (change?.action === 'add') added.add(change.memberId);
-    const memberId = readAnnouncement(entry);
-    if (memberId !== undefined) events.push({ kind: added.delete(memberId) ? 'join' : 'restart', at, memberId });
-  }
-
-  return {
-    events,
-    addEntry(entry: RaftEntry, at: number): 'election' | undefined {
-      const { term, index, type, data } = entry;
-      const before = last ?? entry;
-      last = entry;
-      if (index > before.index + 1) events.push({ kind: 'hole', at });
-      if (type !== 0 || !isKeyWrite(data[0])) addMemberEntry(entry, at);
-      // The entries of the bootstrap have term 1, so the next term has the first leader.
-      if (term <= before.term || before.term <= 1) return undefined;
-      events.push({ kind: 'election', at, term });
-      return 'election';
-    },
-    addNode(key: string, value: Uint8Array, at: number): void {
-      const node = shorten(key.slice(key.lastIndexOf('/') + 1));
-      const state = parseNodeState(value);
-      if (state === undefined || state.cordoned === cordoned.has(node)) return;
-      if (state.cordoned) cordoned.add(node);
-      else cordoned.delete(node);
-      events.push(
-        state.cordoned ? { kind: 'cordon', at: state.cordonedAt ?? at, node } : { kind: 'uncordon', at, node },
-      );
     },
   };
 }

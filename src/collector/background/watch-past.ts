@@ -11,6 +11,9 @@ import type { Watcher } from './watcher.ts';
 /** Limits how long the search of a large log can delay the first polls. */
 const logBudgetMs = 250;
 
+/** A read can time out on a host that is overloaded after an outage. */
+const maxAttempts = 3;
+
 /** The result waits this long for a port-forward to open, because the member's metrics have its start time. */
 const maxTunnelWaitMs = 10_000;
 
@@ -19,6 +22,7 @@ export function watchPast(findServers: FindServers, connection: LocalConnection)
   let first: ClusterSample | undefined;
   let state: 'waiting' | 'reading' | 'read' | 'reported' = 'waiting';
   let past: PastSample = {};
+  let attempts = 0;
 
   return {
     observe(sample) {
@@ -35,7 +39,8 @@ export function watchPast(findServers: FindServers, connection: LocalConnection)
         const end = { at: first?.at ?? sample.at, writes, members: sample.members };
         if (server !== undefined) past = await readFiles(server, end, connection, signal);
       } finally {
-        state = 'read';
+        attempts += 1;
+        state = signal.aborted && attempts < maxAttempts ? 'waiting' : 'read';
       }
     },
     report({ members, mono }) {
@@ -84,7 +89,7 @@ async function readFiles(
   const [wal, log] = await Promise.allSettled([readWal(), readLog()]);
   return {
     memberId: server.memberId,
-    ...(wal.status === 'fulfilled' ? { wal: wal.value } : { walProblem: shorten(errorMessage(wal.reason)) }),
+    ...(wal.status === 'fulfilled' ? wal.value : { walProblem: shorten(errorMessage(wal.reason)) }),
     ...(log.status === 'fulfilled' ? { log: log.value } : { logProblem: shorten(errorMessage(log.reason)) }),
   };
 }

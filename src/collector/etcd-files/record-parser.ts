@@ -11,7 +11,11 @@ export type WalRecord = {
   readonly data: Uint8Array;
   readonly offset: number;
   readonly crc: number;
+  readonly previousCrc: number;
 };
+
+export const hasValidChecksum = ({ type, data, crc, previousCrc }: WalRecord): boolean =>
+  type === 'crc' || crc32c(data, previousCrc) === crc;
 
 const headerBytes = 8;
 export const walChunkBytes = 256 * 1024;
@@ -53,9 +57,8 @@ export function createRecordParser() {
       if (length === 0) return undefined;
       partial = true;
       if (length > maxRecordBytes || !hasBytes(headerBytes + length)) return undefined;
-      const record = readRecord(buffer.subarray(start + headerBytes, start + headerBytes + length), offset);
-      if (record === undefined || (verify && record.type !== 'crc' && crc32c(record.data, crc) !== record.crc))
-        return undefined;
+      const record = readRecord(buffer.subarray(start + headerBytes, start + headerBytes + length), offset, crc);
+      if (record === undefined || (verify && !hasValidChecksum(record))) return undefined;
       partial = false;
       crc = record.crc;
       // If the highest bit is set, the top byte holds the length of the padding.
@@ -91,7 +94,7 @@ export function createRecordParser() {
 }
 
 /** A record: type=1, crc=2, data=3. Returns undefined if the bytes are not a valid record. */
-function readRecord(bytes: Uint8Array, offset: number): WalRecord | undefined {
+function readRecord(bytes: Uint8Array, offset: number, previousCrc: number): WalRecord | undefined {
   let [type, crc] = [0, 0];
   let data: Uint8Array = bytes.subarray(0, 0);
   try {
@@ -103,5 +106,5 @@ function readRecord(bytes: Uint8Array, offset: number): WalRecord | undefined {
   } catch {
     return undefined;
   }
-  return { type: recordTypes[type as keyof typeof recordTypes] ?? 'unknown', data, crc, offset };
+  return { type: recordTypes[type as keyof typeof recordTypes] ?? 'unknown', data, crc, previousCrc, offset };
 }

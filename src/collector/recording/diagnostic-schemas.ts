@@ -234,8 +234,13 @@ const past = z.object({
   memberId: zText.optional(),
   wal: wal.optional(),
   log: z
-    .object({ from: zTime, events: z.array(logEvent).max(maxPastItems) } satisfies FieldSchemas<LogPast>)
+    .object({
+      from: zTime,
+      infoAt: zTime.optional(),
+      events: z.array(logEvent).max(maxPastItems),
+    } satisfies FieldSchemas<LogPast>)
     .optional(),
+  fullAfter: zTime.optional(),
   walProblem: zText.optional(),
   logProblem: zText.optional(),
 } satisfies FieldSchemas<PastSample>);

@@ -1,4 +1,4 @@
-import { toMilestone } from '../../logs/lifecycle.ts';
+import { toServerEvents } from '../../logs/events.ts';
 import type { LogLine } from '../../logs/parse/log-entry.ts';
 import { hasEtcdPackage } from '../../logs/parse/programs.ts';
 import { matchLogPattern } from '../../logs/patterns/match-pattern.ts';
@@ -63,7 +63,7 @@ const formatTime = (at: number | undefined) => (at === undefined ? undefined : f
 
 /** A line without a level is anything that the unit printed, such as the trace of a start script. */
 const isKnownMessage = (line: LogLine): boolean =>
-  hasEtcdPackage(line.message) || matchLogPattern(line) !== undefined || toMilestone(line) !== undefined;
+  hasEtcdPackage(line.message) || matchLogPattern(line) !== undefined || toServerEvents(line, undefined).length > 0;
 
 /** The last word of the fields that hold errors, names, addresses, paths, versions and traces. */
 const textField =

@@ -64,10 +64,12 @@ export function describeMissingLog(locations: readonly ServerLogLocation[]): str
 
 function findLogFiles(pattern: string, root: string, since: number, maxBytes = defaultMaxBytes): FoundLogs {
   const host = openHost(root);
-  const files = globHostFiles(host, pattern)
-    .flatMap((path) => statFile(host.path(path)) ?? [])
-    .filter(({ changedAt }) => changedAt >= since)
-    .toSorted((a, b) => b.changedAt - a.changedAt);
+  // A log that is named in full can have been rotated too.
+  const rotated = /^[^*]*\.log$/.test(pattern)
+    ? globHostFiles(host, `${pattern}*`).filter((path) => path !== pattern && getLogSeries(path) === pattern)
+    : [];
+  const all = [...globHostFiles(host, pattern), ...rotated].flatMap((path) => statFile(host.path(path)) ?? []);
+  const files = sortNewestFirst(all.filter(({ changedAt }) => changedAt >= since));
   let budget = maxBytes;
   const sources = files.flatMap(({ path, bytes }) => {
     const remaining = budget;
@@ -85,6 +87,18 @@ function findLogFiles(pattern: string, root: string, since: number, maxBytes = d
   const limit = `Only the newest ${formatBytes(maxBytes)} of ${formatBytes(maxBytes - budget)} were read. To read all of it: etcdoc diagnose logs --log-file ${glob}`;
   // Oldest first, like the lines within a file.
   return { sources: sources.reverse(), limitNote: budget < 0 ? limit : undefined };
+}
+
+/** The path without the suffix of a rotation. The files of one container or service have the same series. */
+export const getLogSeries = (path: string): string =>
+  path.replace(/(?:[.-]\d[\d-]*)?(?:\.(?:gz|zst|xz|bz2|lz4))?$/, '');
+
+/** The kubelet compresses a file at the next rotation, so only the time in its name shows its place. */
+function sortNewestFirst<File extends { path: string; changedAt: number }>(files: readonly File[]): readonly File[] {
+  const getStamp = ({ path }: File) => Number(/\.(\d{8}-\d{6})(?:\.gz)?$/.exec(path)?.[1]?.replace('-', '') ?? 1e15);
+  const byAge = files.toSorted((a, b) => b.changedAt - a.changedAt);
+  const series = Map.groupBy(byAge, ({ path }) => getLogSeries(path));
+  return [...series.values()].flatMap((own) => own.sort((a, b) => getStamp(b) - getStamp(a)));
 }
 
 function statFile(path: string) {

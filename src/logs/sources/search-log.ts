@@ -1,21 +1,27 @@
+import { promisify } from 'node:util';
+import { gunzip } from 'node:zlib';
 import type { EtcdLocation } from '../../collector/discovery/etcd-location.ts';
 import { readJournalPart } from '../../collector/host/read-journal.ts';
+import type { LogPast } from '../../model/sample/past-sample.ts';
 import { toDisposable } from '../../system/disposable.ts';
 import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
+import type { LogLine } from '../parse/log-entry.ts';
 import { createEntryReader } from '../parse/read-entries.ts';
-import { findServerLog, getLogLocations } from './find-logs.ts';
+import { findServerLog, getLogLocations, getLogSeries } from './find-logs.ts';
 
-/** The lines with one of the phrases, oldest first. The search was complete from `from` (wall ms) on. */
-export type LogMatches = { readonly lines: readonly string[]; readonly from: number };
+export type LogMatches = Pick<LogPast, 'from' | 'infoAt'> & {
+  /** The lines with one of the phrases, oldest first. */
+  readonly lines: readonly string[];
+};
 
-/** `budgetMs` limits the time that is spent on matching lines. */
+/** `budgetMs` limits the CPU time that is spent on matching lines. */
 export type SearchLimits = { readonly budgetMs: number; readonly signal: AbortSignal };
 
 type Search = SearchLimits & { readonly phrases: readonly string[]; readonly since: number };
 
 /** These bound the CPU time and the disk reads. */
-const maxSearched = { bytes: 128 * 2 ** 20, matches: 10_000, journalLines: 10_000 };
+const maxSearched = { bytes: 128 * 2 ** 20, matches: 10_000, journalLines: 10_000, unpackedBytes: 32 * 2 ** 20 };
 const chunkBytes = 512 * 1024;
 /** A longer line has a request or a stack trace in it. */
 const maxLineBytes = 4096;
@@ -26,43 +32,71 @@ const maxLineBytes = 4096;
  */
 export async function searchLog(location: EtcdLocation, search: Search): Promise<LogMatches | undefined> {
   // An old file is listed too, because a log without new lines still shows that nothing happened.
-  const tail = { bytes: 2 ** 25, lines: maxSearched.journalLines };
+  const tail = { bytes: maxSearched.bytes, lines: maxSearched.journalLines };
   const { sources } = await runDeferredReads(() => findServerLog(getLogLocations(location), location, 0, tail));
   const unit = sources[0]?.unit;
   if (unit !== undefined) return searchJournal(unit, location.root, search);
   const budget = { ...maxSearched, ms: search.budgetMs };
   const lines: string[] = [];
   let from: number | undefined;
-  for (const { name } of sources.toReversed()) {
-    for await (const chunk of readBackward(name)) {
-      search.signal.throwIfAborted();
-      const startedAt = performance.now();
-      const matches = findLines(chunk, search.phrases);
-      lines.unshift(...matches);
-      from = readFirstTime(chunk.toString('utf8', 0, 4 * maxLineBytes)) ?? from;
-      budget.bytes -= chunk.length;
-      budget.matches -= matches.length;
-      budget.ms -= performance.now() - startedAt;
-      const isDone = Math.min(budget.bytes, budget.matches, budget.ms) <= 0 || (from ?? Infinity) <= search.since;
-      if (isDone) return toMatches(lines, from, search);
-    }
+  let infoAt: number | undefined;
+  for await (const chunk of readNewestFirst(sources.map(({ name }) => name))) {
+    search.signal.throwIfAborted();
+    const cpu = process.cpuUsage();
+    const matches = findLines(chunk, search.phrases);
+    lines.unshift(...matches);
+    infoAt ??= findInfoTime(chunk);
+    from = readTimes(chunk.toString('utf8', 0, 4 * maxLineBytes).split('\n', 5))[0] ?? from;
+    budget.bytes -= chunk.length;
+    budget.matches -= matches.length;
+    budget.ms -= process.cpuUsage(cpu).user / 1000;
+    if (Math.min(budget.bytes, budget.matches, budget.ms) <= 0 || (from ?? Infinity) <= search.since) break;
   }
-  return toMatches(lines, from, search);
+  return from === undefined ? undefined : { lines, from: Math.max(from, search.since), infoAt: infoAt ?? 0 };
 }
-
-const toMatches = (lines: readonly string[], from: number | undefined, { since }: Search): LogMatches | undefined =>
-  from === undefined ? undefined : { lines, from: Math.max(from, since) };
 
 async function searchJournal(unit: string, root: string, search: Search): Promise<LogMatches | undefined> {
   const { phrases, since, signal } = search;
   const part = { since, until: Date.now() + 1000, maxLines: maxSearched.journalLines };
   const { lines, isComplete } = await readJournalPart(unit, root, part, signal);
   // A journal can be volatile, or have no line of this unit at all, so only its lines show how far it reaches.
-  const hasOlder = async () =>
-    (await readJournalPart(unit, root, { since: 0, until: since, maxLines: 2 }, signal)).lines.length > 0;
-  const from = isComplete && (await hasOlder()) ? since : Number.parseFloat(lines[0] ?? '') * 1000;
-  const matches = lines.filter((line) => phrases.some((phrase) => line.includes(phrase)));
-  return toMatches(matches, Number.isNaN(from) ? undefined : from, search);
+  const older = isComplete
+    ? await readJournalPart(unit, root, { since: 0, until: since, maxLines: 100 }, signal)
+    : undefined;
+  const from = older?.lines.length ? since : Number.parseFloat(lines[0] ?? '') * 1000;
+  if (Number.isNaN(from)) return undefined;
+  return {
+    lines: lines.filter((line) => phrases.some((phrase) => line.includes(phrase))),
+    from: Math.max(from, since),
+    infoAt: findInfoTime(Buffer.from([...(older?.lines ?? []), ...lines, ''].join('\n'))) ?? 0,
+  };
+}
+
+/** Yields the chunks of the files, which are sorted oldest first, for as long as no line is missing between them. */
+async function* readNewestFirst(paths: readonly string[]): AsyncGenerator<Buffer, void> {
+  let newer: { readonly path: string; readonly hasStart: boolean } | undefined;
+  for (const path of paths.toReversed()) {
+    // The kubelet deletes the oldest files of a container, although it keeps those of the container before.
+    const isMissing = newer !== undefined && !newer.hasStart && getLogSeries(newer.path) !== getLogSeries(path);
+    if (isMissing || /\.(?:zst|xz|bz2|lz4)$/.test(path)) return;
+    let hasStart = false;
+    for await (const chunk of path.endsWith('.gz') ? await readCompressed(path) : readBackward(path)) {
+      if (chunk === undefined) return;
+      hasStart ||= startPhrases.some((phrase) => chunk.includes(phrase));
+      yield chunk;
+    }
+    newer = { path, hasStart };
+  }
+}
+
+const startPhrases = ['starting an etcd server', 'etcd Version:'];
+
+/** The only chunk is undefined if the file is damaged or too large. */
+async function readCompressed(path: string): Promise<readonly (Buffer | undefined)[]> {
+  using file = toDisposable(await guardedFs.open(path));
+  const packed = Buffer.alloc(Math.min((await file.stat()).size, maxSearched.unpackedBytes));
+  await file.read(packed, 0);
+  return [await promisify(gunzip)(packed, { maxOutputLength: maxSearched.unpackedBytes }).catch(() => undefined)];
 }
 
 /** Yields whole lines, newest chunk first. A chunk is valid until the next one is read. */
@@ -93,12 +127,28 @@ function findLines(chunk: Buffer, phrases: readonly string[]): readonly string[]
   return [...lines].sort(([a], [b]) => a - b).map(([, line]) => line);
 }
 
-function readFirstTime(text: string): number | undefined {
-  let at: number | undefined;
-  const reader = createEntryReader({ isLocal: true }, (entry) => {
-    at ??= entry.kind === 'etcd' ? entry.line.at : entry.at;
+/** The level `info` in each log format. */
+const infoPhrases = ['"info', ' I | ', '\tinfo\t'];
+
+/** Returns the time of the last line that etcd logged at the level `info`. */
+function findInfoTime(chunk: Buffer): number | undefined {
+  const lines = infoPhrases.flatMap((phrase) => {
+    const index = chunk.lastIndexOf(phrase);
+    const start = chunk.lastIndexOf('\n', index) + 1;
+    return index < 0 ? [] : chunk.toString('utf8', start, start + maxLineBytes).split('\n', 1);
   });
-  reader.write(`${text.split('\n', 5).join('\n')}\n`);
+  return readTimes(lines, 'info')
+    .sort((a, b) => a - b)
+    .at(-1);
+}
+
+function readTimes(lines: readonly string[], level?: LogLine['level']): number[] {
+  const times: number[] = [];
+  const reader = createEntryReader({ isLocal: true }, (entry) => {
+    const { at, ...line } = entry.kind === 'etcd' ? entry.line : { at: entry.at, level: undefined };
+    if (at !== undefined && (level ?? line.level) === line.level) times.push(Math.round(at));
+  });
+  reader.write(`${lines.join('\n')}\n`);
   reader.end();
-  return at;
+  return times;
 }

@@ -1,4 +1,5 @@
 import type { CheckId } from './check-id.ts';
+import type { IgnorableReason } from './option-values.ts';
 import type { Step } from './step.ts';
 
 /** What one rule of a gate has found. Only a proof or a note lets the gate open. */
@@ -48,6 +49,8 @@ export type Refusal<Id extends string = string> = {
   readonly remedy: Step;
   /** The reason can clear without intervention, so waiting is worthwhile. */
   readonly isTransient: boolean;
+  /** The value of `--ignore` that lifts the refusal, if that is not the id of its condition. */
+  readonly ignoredAs?: IgnorableReason | undefined;
   /** The refusal does not apply to the maintenance of this member itself. */
   readonly exemptId?: string | undefined;
   readonly secondsLeft?: number | undefined;

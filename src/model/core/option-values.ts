@@ -33,6 +33,7 @@ export const defaultCheckSeconds = 5;
 /** The values of --ignore: the conditions of the drain gate whose refusal an operator can accept. */
 export const ignorableReasons = [
   'latency',
+  'leader-changes',
   'api-servers',
   'node-readiness',
   'cordons',

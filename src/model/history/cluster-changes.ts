@@ -9,8 +9,11 @@ import {
   isUnstarted,
   isWitnessed,
 } from '../sample/access.ts';
-import { findReportedLeader, isSameLeader, type ReportedLeader } from '../sample/raft-status.ts';
+import { handledCallsFamily } from '../sample/client-errors.ts';
+import { findLastFactTime } from '../sample/past-sample.ts';
+import { findHighestStatus, findReportedLeader, isSameLeader, type ReportedLeader } from '../sample/raft-status.ts';
 import type { ClusterSample, MemberSample, StatusSample } from '../sample/sample.ts';
+import { sumSeries } from '../sample/series-index.ts';
 import { createCommitStallDetector } from './commit-stall.ts';
 import { type CordonedNode, createCordonTracker } from './cordoned-nodes.ts';
 import { createEpisodeTracker } from './episodes/episode-tracker.ts';
@@ -20,7 +23,7 @@ import { createUnseenRestartTracker, type UnseenRestart } from './episodes/unsee
 import { createRenewalTracker, type LeaseRenewals } from './lease-renewals.ts';
 import { createLockTracker, type LockProgress } from './lock-progress.ts';
 import { createMaintenanceTracker, type NodeMaintenance } from './node-maintenance.ts';
-import { derivePast, type Past } from './past/past.ts';
+import { derivePast, type Past, type PastEnd } from './past/past.ts';
 import { createQuorumTracker, type QuorumProof } from './quorum-proof.ts';
 import { createRollbackDetector, type Rollback } from './rollback.ts';
 import { createValueChanges, type SampleTime, type ValueChanges } from './store/value-changes.ts';
@@ -57,6 +60,8 @@ export type MemberValues = {
   readonly divergence: Divergence | undefined;
   /** Changes with the first metrics page after each restart. The value is the sample number of the previous page. */
   readonly reset: number;
+  /** How many MoveLeader calls the process has served. */
+  readonly leaderMoves: number;
 };
 
 type ChangeLists<Values> = { readonly [Key in keyof Values]: ValueChanges<Values[Key]> };
@@ -91,13 +96,14 @@ export function createClusterChanges(): ClusterChanges {
   const trackMaintenance = createMaintenanceTracker();
   const trackLock = createLockTracker();
   const members = new Map<string, ReturnType<typeof createMemberChanges>>();
-  let first: SampleTime | undefined;
+  let first: PastEnd | undefined;
+  let hadGap = false;
   let past: Past | undefined;
 
-  /** The facts of a later run in the same recording are left out, because earlier samples cover part of their time. */
+  /** A gap can be a slow start. Only the facts of a later run are left out, because samples cover part of their time. */
   function addPast(time: SampleTime, sample: ClusterSample): void {
     const facts = sample.diagnostics?.past;
-    if (facts === undefined || first === undefined) return;
+    if (facts === undefined || first === undefined || (hadGap && findLastFactTime(facts) > first.at)) return;
     past = derivePast(facts, sample, first);
     first = undefined;
     cluster.past.record(time, past);
@@ -109,8 +115,9 @@ export function createClusterChanges(): ClusterChanges {
     cluster,
     member: (id) => members.get(id),
     record(time, sample, gapFrom) {
-      if (time.sampleNumber === 0) first = { sampleNumber: 0, at: time.at, mono: time.mono };
-      if (gapFrom !== undefined) first = undefined;
+      if (time.sampleNumber === 0)
+        first = { sampleNumber: 0, at: time.at, mono: time.mono, term: findHighestStatus(sample, 'raftIndex')?.term };
+      hadGap ||= gapFrom !== undefined;
       addPast(time, sample);
       cluster.leader.record(time, findReportedLeader(sample));
       const quorum = trackQuorum(sample, gapFrom !== undefined);
@@ -148,6 +155,8 @@ export function createClusterChanges(): ClusterChanges {
   };
 }
 
+const movedLeader = { grpc_method: 'MoveLeader', grpc_code: 'OK' };
+
 function createMemberChanges() {
   const access = createValueChanges<Access>();
   const episodes = createValueChanges<readonly Episode[]>();
@@ -157,6 +166,7 @@ function createMemberChanges() {
   const renewals = createValueChanges<LeaseRenewals>();
   const trackRenewals = createRenewalTracker();
   const reset = createValueChanges<number>();
+  const leaderMoves = createValueChanges<number>();
   const detectReset = createResetDetector();
   let last: { readonly list?: readonly Episode[]; readonly read?: readonly Episode[] | undefined } = {};
   return {
@@ -165,11 +175,13 @@ function createMemberChanges() {
     unseenRestart,
     renewals,
     reset,
+    leaderMoves,
     divergence: createValueChanges<Divergence | undefined>(),
     /** Returns the watched episodes. */
     record(time: SampleTime, sample: ClusterSample, member: MemberSample, followsGap: boolean, past?: Past) {
       access.record(time, getAccess(member));
       renewals.record(time, trackRenewals(sample, member));
+      if (member.metrics) leaderMoves.record(time, sumSeries(member.metrics.set, handledCallsFamily, movedLeader) ?? 0);
       const lastBeforeReset = detectReset(time.sampleNumber, sample, member);
       if (lastBeforeReset !== undefined) reset.record(time, lastBeforeReset.sampleNumber);
       const list = trackEpisodes(time, sample, member);

@@ -47,3 +47,7 @@ export const qualifyDuration = (duration: string, preexisting: boolean | undefin
 /** Formats how long a condition has lasted, as "at least 5s" if that covers the whole history. */
 export const formatObservedDuration = (moment: Moment, seconds: number): string =>
   qualifyDuration(formatDuration(seconds), seconds > moment.historySeconds() - moment.sample.intervalSeconds / 2);
+
+/** The length of an episode or an outage. Its ends are known to about a second, so fractions would be false precision. */
+export const formatSpanSeconds = (seconds: number, isPartial?: boolean): string =>
+  qualifyDuration(formatDuration(Math.max(1, Math.round(seconds))), isPartial);

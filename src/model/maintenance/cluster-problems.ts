@@ -173,7 +173,10 @@ function checkRaft(facts: Facts) {
         ...no('defrag', `${label} is being defragmented`, waitAndRetry, true),
         exemptId: id,
       })),
-    facts.isLeaderUnstable === true && no('leader-changes', 'leadership is unstable', investigate, true),
+    facts.isLeaderUnstable === true && {
+      ...no('leader-changes', 'leadership is unstable', investigate, true),
+      ignoredAs: facts.hasFailedOverOften ? undefined : ('leader-changes' as const),
+    },
     members.some((member) => hasIssue(member, 'snapshot-transfer')) &&
       no('snapshot', 'a snapshot is being sent to a member', waitAndRetry, true),
     facts.commitsStalledSince !== undefined &&

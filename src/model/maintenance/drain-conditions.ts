@@ -112,8 +112,11 @@ export function checkDrainConditions(context: DrainContext): readonly CheckedCon
 }
 
 /** A pending result cannot be ignored, because it could hide a fault that the user has not seen. */
-export const findIgnorableReason = (id: ConditionId, { answer, isTransient }: Refusal): IgnorableReason | undefined =>
-  answer === 'unknown' && isTransient ? undefined : ignorableReasons.find((reason) => reason === id);
+export const findIgnorableReason = (
+  id: ConditionId,
+  { answer, isTransient, ignoredAs }: Refusal,
+): IgnorableReason | undefined =>
+  answer === 'unknown' && isTransient ? undefined : (ignoredAs ?? ignorableReasons.find((reason) => reason === id));
 
 function conclude({ facts }: DrainContext, { id, group }: Row, results: readonly GateResult[]): CheckedCondition {
   const statuses = results.map(({ answer }) => resultStatuses[answer]);

@@ -250,7 +250,7 @@ function inferUnseenSteps(voters: readonly MemberView[], observed: readonly Node
     return [previousRebootAt, last].flatMap((at) => {
       if (at === undefined || observed.some((step) => step.memberId === memberId && covers(step, at))) return [];
       // The kubelet can report the boot before it starts etcd.
-      const backAt = at === last ? Math.min(Math.max(at, startedAt), at + timings.rebootSeconds * 1000) : at;
+      const backAt = at === last && startedAt <= at + timings.rebootSeconds * 1000 ? Math.max(at, startedAt) : at;
       const hasRebooted = rebootedAt === undefined ? undefined : true;
       return addPhase({ memberId, node: label, seenAt: at, backAt, uncordonedAt: backAt, hasRebooted }, member);
     });

@@ -10,6 +10,8 @@ export type PastSample = {
   readonly memberId?: string | undefined;
   readonly wal?: WalPast | undefined;
   readonly log?: LogPast | undefined;
+  /** A WAL without timestamps has a NOSPACE alarm that was disarmed at some time after this one. */
+  readonly fullAfter?: number | undefined;
   /** Why the WAL or the log of that member is missing here. */
   readonly walProblem?: string | undefined;
   readonly logProblem?: string | undefined;
@@ -27,8 +29,20 @@ export type WalPast = {
 /** The writes from the entry with this timestamp until the next newer one. */
 export type WalTick = readonly [at: number, writes: number, bytes: number];
 
-/** A member announces each start. `join` is its first one. `hole` means that a snapshot replaced some entries. */
-export const walEventKinds = ['election', 'join', 'restart', 'cordon', 'uncordon', 'hole'] as const;
+export const walEventKinds = [
+  'election',
+  // A member announces each start. `join` is its first one.
+  'join',
+  'restart',
+  // `reboot` is a new boot ID in the Node object.
+  'cordon',
+  'uncordon',
+  'reboot',
+  'nospace-raised',
+  'nospace-disarmed',
+  // Until the next tick, entries are missing or damaged, or their timestamps contradict each other.
+  'hole',
+] as const;
 
 export type WalEvent = {
   readonly kind: (typeof walEventKinds)[number];
@@ -42,6 +56,8 @@ export type WalEvent = {
 export type LogPast = {
   /** Every line from this time on was searched. */
   readonly from: number;
+  /** The time of the last line at the level `info`, or 0 if the search found none. Most events have that level. */
+  readonly infoAt?: number | undefined;
   /** Oldest first. */
   readonly events: readonly LogEvent[];
 };
@@ -50,8 +66,9 @@ export const logEventKinds = [
   // The member follows `memberId` in `term`, or has lost that leader.
   'leader',
   'leader-lost',
-  // An election timeout has passed on some member. A leadership transfer needs no pre-vote.
+  // In `term`, some member began to campaign. The member was part of a leadership transfer.
   'pre-vote',
+  'transfer',
   // The member took part in the election of `term`.
   'vote',
   // The connection to `memberId` was closed, timed out, or was established.
@@ -80,15 +97,19 @@ export type LogEvent = {
 };
 
 /** Returns the same facts on a wall clock that is `ms` ahead. */
-export function shiftPast({ wal, log, ...rest }: PastSample, ms: number): PastSample {
+export function shiftPast({ wal, log, fullAfter, ...rest }: PastSample, ms: number): PastSample {
   const shift = <T extends { readonly at: number }>(item: T): T => ({ ...item, at: item.at + ms });
   return {
     ...rest,
+    fullAfter: fullAfter && fullAfter + ms,
     wal: wal && {
       ticks: wal.ticks.map(([at, writes, bytes]) => [at + ms, writes, bytes]),
       events: wal.events.map(shift),
       writers: wal.writers.map(shift),
     },
-    log: log && { from: log.from + ms, events: log.events.map(shift) },
+    log: log && { from: log.from + ms, infoAt: log.infoAt && log.infoAt + ms, events: log.events.map(shift) },
   };
 }
+
+export const findLastFactTime = ({ wal, log }: PastSample): number =>
+  Math.max(wal?.ticks.at(-1)?.[0] ?? 0, log?.events.at(-1)?.at ?? 0);

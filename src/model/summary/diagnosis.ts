@@ -39,6 +39,8 @@ export type Diagnosis = {
   /** `brief` is the headline without its details, and `short` is the headline in a few words. */
   readonly brief?: string | undefined;
   readonly short?: string | undefined;
+  /** The headline ends with the last incident. */
+  readonly hasRecap?: boolean | undefined;
   /** Describes which requests still work, and since when the rest have failed. Empty if the cluster is healthy. */
   readonly effect: string;
   /** `why` is the evidence, `do` the advice and `dont` the action to avoid, named as in the JSON output. */
@@ -109,25 +111,22 @@ function addFallbackReason({ fallbackReason, members }: ClusterView, diagnosis: 
   };
 }
 
-type Heading = Pick<Diagnosis, 'headline' | 'brief' | 'short'> & {
+type Heading = Pick<Diagnosis, 'headline' | 'brief' | 'short' | 'hasRecap'> & {
   /** The headline adds nothing to `brief` that the user must know. */
   readonly isRoutine?: boolean;
 };
 
 /**
- * Adds what has failed recently, or else the disturbance whose after-effects the alerts pane still lists. Line 1 stays
- * as it is during a node's reboot, and mentions only the last moments while it is about a maintenance.
+ * Adds what has failed recently. Line 1 stays as it is during a node's reboot, and mentions only the last moments while
+ * it is about a maintenance.
  */
 function addRecentPast(view: ClusterView, { isRoutine, ...heading }: Heading, isPlain: boolean): Heading {
   if (view.nodeSteps?.some(isMaintenanceOpen)) return heading;
   const brief = heading.brief ?? trimPeriod(heading.headline);
   const recaps = recapRecentPast(view, isPlain ? lookBackSeconds : timings.startSeconds);
-  if (recaps.length > 0) {
-    const sentences = [isRoutine ? brief : trimPeriod(heading.headline), ...recaps];
-    return { headline: `${sentences.join('. ')}.`, brief: `${brief}. ${recaps[0]}`, short: brief };
-  }
-  const disturbance = view.findings.find(({ afterEffectOf }) => afterEffectOf)?.afterEffectOf;
-  return disturbance === undefined ? heading : { headline: `${brief}; ${disturbance}.`, brief };
+  if (recaps.length === 0) return heading;
+  const sentences = [isRoutine ? brief : trimPeriod(heading.headline), ...recaps];
+  return { headline: `${sentences.join('. ')}.`, brief: `${brief}. ${recaps[0]}`, short: brief, hasRecap: true };
 }
 
 /**

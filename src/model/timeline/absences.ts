@@ -1,70 +1,81 @@
-import { formatClock } from '../../util/time.ts';
-import { type Episode, getEpisodeSeconds, isUnreached, listEpisodes } from '../history/episodes/episodes.ts';
+import { isPresent } from '../core/step.ts';
+import { timings } from '../core/timings.ts';
+import { type Episode, listEpisodes } from '../history/episodes/episodes.ts';
 import type { Moment } from '../history/moment.ts';
-import { qualifyDuration } from '../history/streak.ts';
-import { formatWholeSeconds, listOrCount } from './labels.ts';
-import type { EntrySpan } from './open-entry.ts';
+import { bootReportMs } from '../history/node-maintenance.ts';
+import { getPast } from '../history/past/past.ts';
+import type { MemberAbsence } from '../view/timeline-entry.ts';
+import type { KnownMember, Observations } from './observations.ts';
 
-/** An episode with the name of its member. */
-export type NamedEpisode = Episode & { readonly name: string };
-
-/** Returns the episodes since wall time `from` in which these members did not respond or restarted, oldest first. */
-export function listNamedEpisodes(
-  names: ReadonlyMap<string, string>,
-  from: number,
-  moment: Moment,
-): readonly NamedEpisode[] {
-  return [...names]
-    .flatMap(([id, name]) => listEpisodes(moment, id).map((episode) => ({ ...episode, name })))
-    .filter(
-      (one) => (isUnreached(one) && (one.end?.at ?? Infinity) > from) || one.restarts.some(({ at }) => at >= from),
-    )
-    .sort((a, b) => a.start.at - b.start.at);
-}
-
-/** The time for which all of these members have been down. */
-export function findCommonSpan(episodes: readonly NamedEpisode[], names: readonly string[]): EntrySpan | undefined {
-  const latest = episodes.findLast(({ name, end }) => end === undefined && names.includes(name));
-  return latest && { at: latest.start.at, endedAt: undefined, preexisting: isPreexisting(latest) };
-}
-
-/** "m1 down since 14:01:20", for the member that has been down longest, if that began well before `at`. */
-export function describeEarlierAbsence(episodes: readonly NamedEpisode[], at: number): string | undefined {
-  const first = episodes.find(({ end }) => end === undefined);
-  if (first === undefined || isSimultaneous([first.start.at, at])) return undefined;
-  return `${first.name} down since ${isPreexisting(first) ? 'before ' : ''}${formatClock(first.start.at)}`;
-}
-
-/** "m1 down 1m36s", "m2 and m3 down 45s": each member's longest finished episode, longest first. */
-export function describeAbsences(episodes: readonly NamedEpisode[]): readonly string[] {
-  const finished = episodes.filter(({ end }) => end !== undefined).toSorted((a, b) => getSeconds(b) - getSeconds(a));
-  const longest = finished.filter((episode) => finished.find(({ name }) => name === episode.name) === episode);
-  const formatLength = (episode: NamedEpisode): string => {
-    if (hasUnknownLength(episode)) return 'restarted';
-    const duration = qualifyDuration(formatWholeSeconds(getSeconds(episode)), isPreexisting(episode));
-    const times = finished.filter(({ name }) => name === episode.name).length;
-    return times > 1 ? `down ${times} times, up to ${duration}` : `down ${duration}`;
-  };
-  return Array.from(Map.groupBy(longest, formatLength), ([length, group]) => {
-    const names = group.map(({ name }) => name);
-    return `${listOrCount(names, 'members')} ${length}`;
+/** Returns the episodes of all members, watched or read, oldest first. Each covers only time that was observed. */
+export function listAbsences(moment: Moment, { members, gaps }: Observations): readonly MemberAbsence[] {
+  const all = [...members].flatMap(([memberId, member]) => {
+    const episodes = listEpisodes(moment, memberId).filter((one) => one.kind !== 'unobserved' || hasRestart(one));
+    const rebooted = listBootReports(moment, memberId, member).map((at) => findReboot(episodes, at));
+    return episodes.flatMap((episode) => {
+      const { kind, start, end, lastSeenAt, wasLeader, wasPlanned, source } = episode;
+      const absence: MemberAbsence = {
+        id: `${memberId} ${start.sampleNumber} ${kind === 'cut-off' || kind === 'isolated' ? kind : 'away'}`,
+        memberId,
+        name: member.name,
+        state: nameState(episode),
+        at: start.at,
+        endedAt: end?.at ?? member.endedAt,
+        isPartial: lastSeenAt === undefined || (end === undefined && member.endedAt !== undefined),
+        restarts: episode.restarts.filter(({ isFirstSighting }) => !isFirstSighting),
+        hasRebooted: rebooted.includes(episode),
+        wasLeader,
+        wasPlanned,
+        source,
+      };
+      return splitAtGaps(wasNoticedLate(absence, moment) ? { ...absence, isPartial: true } : absence, gaps);
+    });
   });
+  return all.sort((a, b) => a.at - b.at);
 }
 
-export const haveStartedTogether = (episodes: readonly NamedEpisode[]): boolean =>
-  isSimultaneous(episodes.map(({ start }) => start.at));
+const hasRestart = ({ restarts }: Episode): boolean => restarts.some(({ isFirstSighting }) => !isFirstSighting);
 
-export const haveEndedTogether = (episodes: readonly NamedEpisode[]): boolean =>
-  isSimultaneous(episodes.flatMap(({ end }) => end?.at ?? []));
+/** If no other host responded either, the fault can be on etcdoc's side. */
+function nameState({ kind, outcome, wasOutOfSight }: Episode): MemberAbsence['state'] {
+  if (kind === 'cut-off' || kind === 'isolated') return kind === 'isolated' ? 'without a leader' : 'cut off';
+  if (outcome === 'restarted' || kind === 'port-closed') return 'down';
+  return wasOutOfSight || kind === 'host-unreachable' ? 'unreachable' : 'unresponsive';
+}
 
-/** Members that fail together can be noticed a few samples apart. */
-const simultaneousMs = 5000;
+/** The times at which a new boot ID was seen in the samples, in the WAL, or by the kubelet's Rebooted event. */
+function listBootReports(moment: Moment, id: string, { name, boots }: KnownMember): readonly number[] {
+  const { name: node = name, rebootedAt, previousRebootAt } = moment.member(id)?.node ?? {};
+  const written = getPast(moment)?.facts.wal?.events.filter((one) => one.kind === 'reboot' && one.node === node);
+  return [...[...boots, ...(written ?? [])].map(({ at }) => at), rebootedAt, previousRebootAt].filter(isPresent);
+}
 
-const isSimultaneous = (times: readonly number[]): boolean => Math.max(...times) - Math.min(...times) <= simultaneousMs;
+/** A kubelet can report the boot before it starts etcd. */
+const bootLeadMs = 30_000;
 
-/** A start time or an announcement does not show when the member went down. */
-const hasUnknownLength = ({ source, start, end }: Episode): boolean => source !== undefined && start === end;
+function findReboot(episodes: readonly Episode[], reportedAt: number): Episode | undefined {
+  const last = episodes.findLast(
+    ({ outcome, start, end }) => outcome === 'restarted' && start.at <= reportedAt + (start === end ? bootLeadMs : 0),
+  );
+  return reportedAt <= (last?.end?.at ?? Infinity) + bootReportMs ? last : undefined;
+}
 
-const isPreexisting = ({ lastSeenAt }: Episode): boolean => lastSeenAt === undefined;
+/** A host without power closes its connections only when it is back, so a peer's log can have just the last seconds. */
+function wasNoticedLate({ source, at, endedAt = at, hasRebooted }: MemberAbsence, moment: Moment): boolean {
+  if (source === undefined || at === endedAt) return false;
+  const isInOutage = getPast(moment)?.outages.some(
+    ({ reason, from, to }) => reason === 'quorum-lost' && from + 1000 < at && at < to,
+  );
+  return isInOutage === true || (hasRebooted && endedAt - at < timings.restartSeconds * 1000);
+}
 
-const getSeconds = (episode: Episode): number => getEpisodeSeconds(episode, episode.start.at);
+/** The member can have been back during a gap. */
+function splitAtGaps(absence: MemberAbsence, gaps: Observations['gaps']): readonly MemberAbsence[] {
+  const { id, at, endedAt = Infinity } = absence;
+  const gap = gaps.find((one) => one.at >= at && one.at < endedAt);
+  const isPartial = absence.isPartial || gaps.some((one) => one.endedAt === at && endedAt > at);
+  if (gap === undefined) return [{ ...absence, isPartial }];
+  const before = { ...absence, endedAt: gap.at, isPartial: true };
+  if (endedAt <= gap.endedAt) return [before];
+  return [{ ...before, restarts: [] }, ...splitAtGaps({ ...absence, id: `${id}+`, at: gap.endedAt }, gaps)];
+}

@@ -3,16 +3,16 @@ import { hasFinding } from '../alerts/alerts.ts';
 import { downtimeChecks } from '../causes/cause-definition.ts';
 import { findCause, findCauseDefinition } from '../causes/causes.ts';
 import { compareSeverity, type Severity } from '../core/severity.ts';
-import { timings } from '../core/timings.ts';
 import { shiftTimes } from '../history/store/elapsed-time.ts';
 import type { Cause } from '../view/cause.ts';
 import type { Alert, EventEntry, Finding } from '../view/finding.ts';
-import { createDowntimeTracker, downtimeTopic } from './downtime.ts';
+import { downtimeTopic } from './add-downtime.ts';
 import {
   describeEndedIncident,
   describeIncident,
   type IncidentSummary,
   markIntermittent,
+  nameEndedProblem,
   summarizeIncident,
 } from './labels.ts';
 import type { MaintenanceTimeline } from './maintenance.ts';
@@ -35,7 +35,6 @@ type Assignment = { readonly entry: OpenEntry; readonly at: number; readonly sev
 const lateCauseMs = 30_000;
 /** A shorter pause is within the accuracy of an entry's duration. */
 const minPauseMs = 5000;
-const electionTopics: readonly string[] = [downtimeTopic, 'partition', 'entries-not-stored'];
 const memberDownChecks: ReadonlySet<string> = new Set(['member-down', 'planned-reboot', ...downtimeChecks]);
 
 export function createIncidentTracker(entries: EntryStore, maintenances: MaintenanceTimeline): IncidentTracker {
@@ -45,17 +44,11 @@ export function createIncidentTracker(entries: EntryStore, maintenances: Mainten
   const summaries = new WeakMap<OpenEntry, IncidentSummary>();
   /** Entries that were continued after a pause. */
   const intermittent = new WeakSet<OpenEntry>();
-  const updateDowntime = createDowntimeTracker(entries);
   let activeAlerts = new Map<OpenEntry | undefined, Alert[]>();
 
   function getOrOpen(topic: string, at: number): OpenEntry {
     const existing = open.get(topic) ?? (topic === downtimeTopic ? undefined : entries.findRecent(topic, at));
     const entry = existing ?? entries.open(topic, 'incident', at);
-    const election =
-      !existing &&
-      electionTopics.includes(topic) &&
-      entries.findRecent('leader-flapping', at, timings.failoverSeconds * 1000);
-    if (election && election.kind === 'note') entries.merge(election, entry);
     const pauseMs = existing?.kind === 'incident' ? at - (existing.endedAt ?? at) : 0;
     if (pauseMs > minPauseMs) intermittent.add(entry);
     entry.kind = 'incident';
@@ -144,8 +137,7 @@ export function createIncidentTracker(entries: EntryStore, maintenances: Mainten
     for (const { severity } of problems) raiseSeverity(entry, severity);
     entry.endedAt = problems.length > 0 ? undefined : view.at;
     if (problems.length === 0) open.delete(entry.topic);
-    if (entry.topic === downtimeTopic) updateDowntime(entry, findings, tick);
-    else updateLabel(entry, causes, findings);
+    updateLabel(entry, causes, findings);
   }
 
   function updateLabel(entry: OpenEntry, causes: readonly Cause[], findings: readonly Finding[]): void {
@@ -155,7 +147,7 @@ export function createIncidentTracker(entries: EntryStore, maintenances: Mainten
     const label =
       entry.endedAt === undefined
         ? describeIncident(isMeasured ? summarizeIncident(causes, findings) : summary)
-        : describeEndedIncident(summary);
+        : { ...describeEndedIncident(summary), problem: nameEndedProblem(summary) };
     entry.label = intermittent.has(entry) ? markIntermittent(label) : label;
   }
 
@@ -181,13 +173,7 @@ export function createIncidentTracker(entries: EntryStore, maintenances: Mainten
       const problems = active.filter(({ finding }) => finding.severity !== 'info');
       activeAlerts = Map.groupBy(problems, ({ key }) => assignments.get(key)?.entry);
     },
-    findEntry({ category, alertKey, subject }, { view }) {
-      if (category === 'restart') {
-        const down = assignments.get(`member-down ${subject}`)?.entry;
-        return down && down.endedAt === undefined ? down : getOrOpen(downtimeTopic, view.at);
-      }
-      if (category === 'leader')
-        return [...electionTopics, 'leader-flapping'].map((topic) => open.get(topic)).find(Boolean);
+    findEntry({ alertKey }, { view }) {
       const entry = alertKey === undefined ? undefined : assignments.get(alertKey)?.entry;
       if (!entry) return alertKey?.startsWith('version-skew ') ? open.get(downtimeTopic) : undefined;
       // An alert can resolve after its entry was merged into the previous one.

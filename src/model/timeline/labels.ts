@@ -1,4 +1,4 @@
-import { formatDuration, joinNames } from '../../util/format.ts';
+import { joinNames } from '../../util/format.ts';
 import { findCauseDefinition, formatCauseTitle } from '../causes/causes.ts';
 import { findCheck } from '../checks/custom-thresholds.ts';
 import type { CheckId } from '../core/check-id.ts';
@@ -6,6 +6,7 @@ import { listForms, type Message, trimPeriod, withDetails } from '../core/messag
 import { compareSeverity } from '../core/severity.ts';
 import type { Optional } from '../core/step.ts';
 import type { Moment } from '../history/moment.ts';
+import { formatSpanSeconds } from '../history/streak.ts';
 import { measureWriteOutage } from '../history/write-availability.ts';
 import type { Cause, CauseId } from '../view/cause.ts';
 import type { Finding } from '../view/finding.ts';
@@ -22,12 +23,9 @@ export function listOrCount(names: Iterable<string>, noun: string, max = 2): str
   return sorted.length > max ? `${sorted.length} ${noun}` : joinNames(sorted);
 }
 
-/** Samples are seconds apart, so fractions would be false precision. */
-export const formatWholeSeconds = (seconds: number): string => formatDuration(Math.max(1, Math.round(seconds)));
-
-/** The seconds of failed writes since wall-clock time `at`. Undefined if part of that time was not observed. */
-export function measurePauseSince(at: number, moment: Moment): number | undefined {
-  const { failedSeconds, unknownSeconds } = measureWriteOutage(moment, at, moment.at);
+/** The seconds of failed writes between two wall-clock times. Undefined if part of that time was not observed. */
+export function measurePause(from: number, to: number, moment: Moment): number | undefined {
+  const { failedSeconds, unknownSeconds } = measureWriteOutage(moment, from, to);
   // The sample before a pause is often inconclusive, because followers still report the exited leader.
   const toleranceSeconds = failedSeconds > 0 ? 2 * moment.sample.intervalSeconds : 0;
   return unknownSeconds > toleranceSeconds ? undefined : failedSeconds;
@@ -35,16 +33,7 @@ export function measurePauseSince(at: number, moment: Moment): number | undefine
 
 export function describeWritePause(pauseSeconds: number | undefined): string | undefined {
   if (pauseSeconds === undefined) return undefined;
-  return pauseSeconds === 0 ? 'writes continued' : `no writes for ${formatWholeSeconds(pauseSeconds)}`;
-}
-
-export function describeLeaderChanges(
-  changes: number,
-  { text, shorter }: Message,
-  leader = 'another member',
-): EntryLabel {
-  if (changes > 1) return buildLabel(`leader changed ${changes} times`, [`last to ${leader}`]);
-  return { short: `${leader} became leader`, text: shorter?.[0] ?? text };
+  return pauseSeconds === 0 ? 'writes continued' : `no writes for ${formatSpanSeconds(pauseSeconds)}`;
 }
 
 /** Covers the latest sample while the incident is ongoing, and all its samples afterwards. */
@@ -121,6 +110,17 @@ export function describeIncident({ cause, names, findings }: IncidentSummary): E
   return { text, shorter, ...label };
 }
 
+export function nameEndedProblem({
+  cause,
+  names,
+  findings: [first],
+}: IncidentSummary): Required<EntryLabel>['problem'] {
+  const title = cause
+    ? formatCauseTitle(cause)
+    : ((first && findPastForm(first))?.shorter?.at(-1) ?? getCheckTitle(first?.check));
+  return { subject: names.length === 0 ? 'The cluster' : listOrCount(names, 'members'), title };
+}
+
 /** Findings and headlines are in the present tense, so an incident that is over keeps only titles and past forms. */
 export function describeEndedIncident({ cause, names, findings }: IncidentSummary): EntryLabel {
   const toPast = (finding: Finding): Finding => {
@@ -139,7 +139,8 @@ const findPastForm = (finding: Finding): Message | undefined =>
 /** The duration of a problem that came and went includes the pauses, so every form of its label says so. */
 export function markIntermittent(label: EntryLabel): EntryLabel {
   const mark = (text: string): string => `${text} (on and off)`;
-  return { ...label, text: mark(label.text), shorter: label.shorter?.map(mark), short: mark(label.short) };
+  const problem = label.problem && { ...label.problem, title: `${label.problem.title}, on and off` };
+  return { ...label, problem, text: mark(label.text), shorter: label.shorter?.map(mark), short: mark(label.short) };
 }
 
 const abbreviate = ({ text, shorter }: Finding): string => shorter?.[0] ?? text;

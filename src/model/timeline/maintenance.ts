@@ -2,12 +2,13 @@ import { formatClock } from '../../util/time.ts';
 import { listForms } from '../core/message.ts';
 import { bootReportMs, getDowntimeSeconds, isMaintenanceOpen } from '../history/node-maintenance.ts';
 import { shiftTimes } from '../history/store/elapsed-time.ts';
+import { formatSpanSeconds } from '../history/streak.ts';
 import { isStanding } from '../summary/standing.ts';
 import type { EventEntry } from '../view/finding.ts';
 import { getStepPhase, type NodeSteps } from '../view/nodes/node-phase.ts';
 import { isRebooting } from '../view/nodes/reboots.ts';
 import { getBestCaseMargin } from '../view/quorum.ts';
-import { buildLabel, describeWritePause, formatWholeSeconds, measurePauseSince } from './labels.ts';
+import { buildLabel, describeWritePause, measurePause } from './labels.ts';
 import {
   type EntryLabel,
   type EntrySpan,
@@ -115,9 +116,10 @@ function abandonMaintenance({ entry, name, steps }: Maintenance, { view, moment 
 function updateMaintenance(state: Maintenance, steps: NodeSteps, { view, moment }: TimelineTick): void {
   const { entry } = state;
   state.steps = steps;
+  entry.memberId = steps.isUnplanned ? undefined : steps.memberId;
   state.lostQuorum ||= steps.phase.kind === 'down' && getBestCaseMargin(view.quorum) < 0;
   if (hasJustReturned(steps, view.at) && steps.downAt !== undefined) {
-    state.pauseSeconds = steps.wasAlreadyDown ? undefined : measurePauseSince(steps.downAt, moment);
+    state.pauseSeconds = steps.wasAlreadyDown ? undefined : measurePause(steps.downAt, moment.at, moment);
     state.leader = view.leader.name;
   }
   const hasAlert = view.findings.some(
@@ -188,7 +190,7 @@ function describeWhileDown({ name, steps, entry }: Maintenance, hasPodsLeft: boo
 function describeInterruption({ unreachableSeconds, isUnconfirmed }: NodeSteps): string | undefined {
   if (unreachableSeconds === undefined) return undefined;
   const outcome = isUnconfirmed ? ', no restart confirmed' : ' without a restart';
-  return `unreachable for ${formatWholeSeconds(unreachableSeconds)}${outcome}`;
+  return `unreachable for ${formatSpanSeconds(unreachableSeconds)}${outcome}`;
 }
 
 function describeReboot({ name, steps, entry, pauseSeconds, leader, lostQuorum }: Maintenance): EntryLabel {
@@ -201,7 +203,7 @@ function describeReboot({ name, steps, entry, pauseSeconds, leader, lostQuorum }
     ? `${name} still cordoned after ${steps.hasRebooted ? 'its reboot' : 'etcd restarted'}`
     : `${event}${entry.severity === 'info' ? asPlanned : ' with an alert'}`;
   const label = buildLabel(title, [
-    seconds !== undefined && `down ${formatWholeSeconds(seconds)}`,
+    seconds !== undefined && `down ${formatSpanSeconds(seconds)}`,
     // An election between two samples pauses writes unnoticed.
     !((steps.wasLeader || lostQuorum) && pauseSeconds === 0) && describeWritePause(pauseSeconds),
   ]);

@@ -19,6 +19,8 @@ export type EntrySpan = Required<Pick<TimelineEntry, 'at' | 'endedAt' | 'preexis
 export type EntryLabel = Pick<TimelineEntry, 'text' | 'shorter' | 'short' | 'cause' | 'recap'> & {
   /** The time of the thing that the label names, if the entry groups more than that. The timeline shows this time. */
   readonly span?: EntrySpan | undefined;
+  /** The parts of the recap of an incident that has ended. */
+  readonly problem?: { readonly subject: string; readonly title: string } | undefined;
 };
 
 /** A timeline entry that later samples can still change. Concurrent events with the same `topic` share one. */
@@ -33,7 +35,7 @@ export type OpenEntry = {
   label: EntryLabel;
   events: readonly EventEntry[];
   omittedEvents?: number | undefined;
-  source?: string | undefined;
+  memberId?: string | undefined;
 };
 
 export type EntryStore = {

@@ -31,7 +31,7 @@ import { sumSeries } from '../sample/series-index.ts';
 import { getClusterVersion, getMemberVersion, listVersions } from '../sample/versions.ts';
 import { findDisturbance, isRejectingAsLearner } from './after-effects.ts';
 import { deriveAlarms } from './alarms.ts';
-import { deriveLeadership, isLeaderUnstable } from './leadership.ts';
+import { deriveLeadership, hasFailedOverOften, isLeaderUnstable } from './leadership.ts';
 import { deriveMemberState, type StateEvidence } from './members/derive-member-state.ts';
 import { deriveHealth } from './members/health.ts';
 import { findIndirectEvidence, measureIndirectUptime } from './members/indirect.ts';
@@ -105,6 +105,7 @@ export function deriveFacts(moment: Moment, windowSeconds: number, options: Read
     quorum: deriveQuorum(moment, members),
     leader,
     isLeaderUnstable: isLeaderUnstable(moment),
+    hasFailedOverOften: hasFailedOverOften(moment),
     commitsStalledSince: moment.changes('commitStall').at(-1)?.value,
     isLeaderWorking: isLeaderWorking(sample, moment.previous?.sample),
     term: getMaxTerm(sample),

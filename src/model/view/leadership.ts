@@ -2,7 +2,7 @@ import { memoizeRecent } from '../../util/collections.ts';
 import { hourMs } from '../../util/time.ts';
 import { getSecondsSinceRestart, isDowntime, listEpisodes } from '../history/episodes/episodes.ts';
 import type { Moment } from '../history/moment.ts';
-import { findStableSince, leaderChangeFamily } from '../history/past/elections.ts';
+import { type ElectionKind, findStableSince, leaderChangeFamily } from '../history/past/elections.ts';
 import { getPast } from '../history/past/past.ts';
 import type { ValueChange } from '../history/store/value-changes.ts';
 import { evaluateQuery } from '../metrics/evaluate-query.ts';
@@ -100,14 +100,39 @@ export const isLeaderUnstable = (moment: Moment): boolean =>
   countLeaderChanges(moment, leaderChangeThreshold.seconds) >= leaderChangeThreshold.count &&
   measureStableSeconds(moment) === undefined;
 
+/** Whether the leader is unstable even if every election of an unknown kind was a transfer. */
+export const hasFailedOverOften = (moment: Moment): boolean =>
+  listObservedChanges(moment, leaderChangeThreshold.seconds).filter(
+    (change) => classifyLeaderChange(moment, change) === 'failover' && !followsDowntime(moment, change),
+  ).length >= leaderChangeThreshold.count;
+
+/** The call that moves the leader returns, and is counted, up to this many samples after the election. */
+const moveDelaySamples = 2;
+
+/** Returns undefined if the kind is unknown. */
+export function classifyLeaderChange(moment: Moment, { from, to }: LeaderChange): ElectionKind | undefined {
+  if (to.sampleNumber < 0) return getPast(moment)?.elections.find(({ at }) => at === to.at)?.kind;
+  const moves = moment.memberChanges(from.value.id, 'leaderMoves');
+  const hasMoved = moves.some(
+    ({ sampleNumber, value }, index) =>
+      value > (moves[index - 1]?.value ?? value) && Math.abs(sampleNumber - to.sampleNumber) <= moveDelaySamples,
+  );
+  if (hasMoved) return 'transfer';
+  // A transfer leaves the members without a leader for less than a poll.
+  const before = moment.changes('leader').findLast(({ sampleNumber }) => sampleNumber < to.sampleNumber);
+  return before?.value.state === 'none' ? 'failover' : undefined;
+}
+
 /**
- * Returns the greater of the observed changes and the members' counters. A change does not count if the old leader went
- * down, as in planned maintenance. Restarted members are ignored, because they count their start as a change.
+ * Returns the greater of the observed changes and the members' counters. A change does not count if the old leader handed
+ * over or went down. Restarted members are ignored, because they count their start as a change.
  */
 export function countLeaderChanges(moment: Moment, seconds: number): number {
   return cachedCounts(moment).getOrInsertComputed(seconds, () => {
     const observed = listObservedChanges(moment, seconds);
-    const forced = observed.filter((change) => followsDowntime(moment, change)).length;
+    const forced = observed.filter(
+      (change) => followsDowntime(moment, change) || classifyLeaderChange(moment, change) === 'transfer',
+    ).length;
     const term = getMaxTerm(moment.sample);
     // A member also counts a change when it alone loses the leader and finds it again, in the same term.
     if (term !== undefined && term === getMaxTerm(moment.since(seconds).sample)) return observed.length - forced;
@@ -126,7 +151,9 @@ const stablePause = { factor: 3, minSeconds: 60 };
 
 /** Seconds since the last of several leader changes, or undefined until leadership is stable again. */
 export function measureStableSeconds(moment: Moment): number | undefined {
-  const times = listObservedChanges(moment, leaderChangeThreshold.seconds).map(({ to }) => to.at);
+  const times = listObservedChanges(moment, leaderChangeThreshold.seconds)
+    .filter((change) => classifyLeaderChange(moment, change) !== 'transfer')
+    .map(({ to }) => to.at);
   const [first, last] = [times[0], times.at(-1)];
   if (first === undefined || last === undefined || times.length < 2) return undefined;
   const meanInterval = (last - first) / (times.length - 1) / 1000;

@@ -21,32 +21,35 @@ export function derivePastView(moment: Moment, members: Members): PastView | und
   const { ticks, events } = past.facts.wal ?? {};
   const isComplete = events?.every(({ kind }) => kind !== 'hole');
   return {
-    sources: describePastSources(past, members).text,
+    sources: describePastSources(past, findLabelById(members, past.facts.memberId ?? '')).text,
     writesFrom: ticks?.[0]?.[0],
-    cordonedNodes: isComplete ? events?.flatMap(({ node }) => node ?? []) : undefined,
+    cordonedNodes: isComplete
+      ? events?.flatMap(({ kind, node }) => (kind === 'reboot' ? [] : (node ?? [])))
+      : undefined,
   };
 }
 
 /** "read the last 15m of the log and 2m of the WAL of cp-1". It also says which file is missing, and why. */
 export function describePastSources(
-  { facts, until }: Past,
-  members: Members,
+  { facts, until, isLogQuiet }: Past,
+  localName: string | undefined,
 ): { text: string; shorter: readonly string[] } {
-  const { memberId, wal, log, walProblem, logProblem } = facts;
+  const { memberId, wal, log, walProblem } = facts;
+  const logProblem = isLogQuiet ? 'it has no lines at the level info, which etcd uses for elections' : facts.logProblem;
   if (memberId === undefined)
     return {
       text: 'used only start times, because no local log or WAL is readable',
       shorter: ['used only start times'],
     };
   const formatReach = (from: number | undefined) => from && formatMinutes((until - from) / 1000);
-  const [ofLog, ofWal] = [formatReach(log?.from), formatReach(wal?.ticks[0]?.[0])];
+  const [ofLog, ofWal] = [formatReach(isLogQuiet ? undefined : log?.from), formatReach(wal?.ticks[0]?.[0])];
   const parts =
     ofLog === ofWal
       ? [ofLog && `${ofLog} of the log and the WAL`]
       : [ofLog && `${ofLog} of the log`, ofWal && `${ofWal} of the WAL`];
   const files = parts.filter(Boolean).join(' and ');
   const main = files === '' ? 'used only start times' : `read the last ${files}`;
-  const full = files === '' ? main : `${main} of ${findLabelById(members, memberId)}`;
+  const full = files === '' ? main : `${main} of ${localName}`;
   const problems = [logProblem && `log not used: ${logProblem}`, walProblem && `WAL not used: ${walProblem}`];
   return {
     text: [full, ...problems].filter(Boolean).join('; '),

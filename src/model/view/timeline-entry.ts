@@ -1,4 +1,7 @@
 import type { Severity } from '../core/severity.ts';
+import type { Episode } from '../history/episodes/episodes.ts';
+import type { PastSource } from '../history/past/evidence.ts';
+import type { PastOutage } from '../history/past/outages.ts';
 import type { CauseId } from './cause.ts';
 import type { EventEntry } from './finding.ts';
 
@@ -23,12 +26,16 @@ export type TimelineEntry = {
   readonly shorter?: readonly string[] | undefined;
   /** The cause that the entry is named after. */
   readonly cause?: CauseId | undefined;
-  /** The entry groups the episodes of unavailable members, and any resulting outage. */
-  readonly isDowntime?: boolean | undefined;
+  /** Set if the entry is derived from the history: one member's absences, an outage, or elections without either. */
+  readonly subject?: 'member' | 'outage' | 'election' | undefined;
+  /** The absences of a member, or those of a maintenance. */
+  readonly absences?: readonly MemberAbsence[] | undefined;
+  /** The member of a maintenance, unless it had failed before. */
+  readonly memberId?: string | undefined;
   /** For narrow screens: "cp-2 rebooted as planned". */
   readonly short: string;
-  /** For a failure that is over: a sentence for line 1, which continues with the age of its end. */
-  readonly recap?: { readonly text: string; readonly isOutage?: boolean | undefined } | undefined;
+  /** Set for a failure that is over. */
+  readonly recap?: Recap | undefined;
   /** Where etcdoc read about it, if it was over before the first sample. */
   readonly source?: string | undefined;
   /** The keys of the active alerts that this entry represents. */
@@ -37,6 +44,40 @@ export type TimelineEntry = {
   readonly events: readonly EventEntry[];
   readonly omittedEvents?: number | undefined;
 };
+
+/** `text` is a sentence that continues with the age of the entry's end. */
+type Recap = {
+  readonly text: string;
+  /** The figures of the members. */
+  readonly details?: string | undefined;
+  readonly isOutage?: boolean | undefined;
+  /** The failure was at an unknown time after the entry. */
+  readonly isBound?: boolean | undefined;
+};
+
+/** In wall ms. `endedAt` is undefined while it lasts. */
+type ObservedSpan = {
+  readonly at: number;
+  readonly endedAt?: number | undefined;
+  /** The start or the end was not observed, so the length is a lower bound. */
+  readonly isPartial?: boolean | undefined;
+  /** Set if it was over before the first sample. */
+  readonly source?: PastSource | undefined;
+};
+
+/** A period in which the whole cluster accepted no writes, or did not respond. */
+export type Outage = ObservedSpan & { readonly reason: PastOutage['reason'] | 'no-answer' };
+
+/** An episode as the timeline shows it. It has no length if only the restart is known. */
+export type MemberAbsence = ObservedSpan &
+  Pick<Episode, 'restarts' | 'wasLeader' | 'wasPlanned'> & {
+    readonly id: string;
+    readonly memberId: string;
+    readonly name: string;
+    readonly state: 'down' | 'unreachable' | 'unresponsive' | 'cut off' | 'without a leader';
+    /** The member's node reported a new boot ID. */
+    readonly hasRebooted: boolean;
+  };
 
 /** Beyond this count, the oldest finished entry is dropped. */
 export const maxTimelineEntries = 500;

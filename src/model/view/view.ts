@@ -71,6 +71,8 @@ export type ClusterView = {
   readonly leader: Leadership;
   /** Whether the leader keeps changing, by the default threshold. */
   readonly isLeaderUnstable?: boolean | undefined;
+  /** Enough of the elections are known to have been failures. */
+  readonly hasFailedOverOften?: boolean | undefined;
   /** Since when the leader has had pending proposals without committing any, in epoch ms. */
   readonly commitsStalledSince?: number | undefined;
   /** Whether the leader commits, or responds while no write is waiting. */

@@ -6,7 +6,7 @@ import { formatSignal } from '../../model/maintenance/signal.ts';
 import { type Diagnosis, getDiagnosis } from '../../model/summary/diagnosis.ts';
 import { describeLog } from '../../model/summary/log-notice.ts';
 import { adviseOnMissingMetrics } from '../../model/summary/metrics-hint.ts';
-import { listRecentEntries } from '../../model/summary/recent-past.ts';
+import { describeLastIncident, listRecentEntries } from '../../model/summary/recent-past.ts';
 import { getBadge } from '../../model/summary/states.ts';
 import { listPendingChecks, listUnconfirmed } from '../../model/summary/unconfirmed.ts';
 import { assessCluster, lacksSecondPage } from '../../model/summary/verdict.ts';
@@ -73,6 +73,7 @@ export function buildBrief(view: ClusterView, options: ReportOptions): Brief {
     },
     createListBlock(1, [0.5], [goOn?.text], goOn && `${formatSignal(goOn)}: `),
     createListBlock(1, [1], [effect]),
+    createListBlock(1, [1.1], [describeIncidentBeside(view, diagnosis)], 'Last incident: '),
     createTextBlock(1, 1.2, formatNotConfirmed(view)),
     createListBlock(1, [8], notes),
     createListBlock(2, [2, 7], why, 'why   '),
@@ -194,6 +195,10 @@ function formatMembers(view: ClusterView, members: readonly MemberView[], { quic
   const table = formatMemberTable({ ...view, members }, quick ? statusColumns : undefined);
   return omitted === 0 ? table : `${table}and ${omitted} more\n`;
 }
+
+/** The headline of a healthy cluster has the incident already. */
+const describeIncidentBeside = (view: ClusterView, { hasRecap }: Diagnosis): string | undefined =>
+  hasRecap ? undefined : describeLastIncident(view)?.text;
 
 const maxPastEvents = 3;
 

@@ -3,7 +3,7 @@ import { sortBySeverity } from '../../model/core/severity.ts';
 import type { StateColor } from '../../model/summary/state-definition.ts';
 import type { Period } from '../../model/timeline/period/period.ts';
 import type { PeriodRow } from '../../model/timeline/period/period-timeline.ts';
-import { compareBadges, isProblemState, nameAbsence } from '../../model/timeline/period/period-timeline.ts';
+import { compareBadges, isProblemState } from '../../model/timeline/period/period-timeline.ts';
 import { compareNames } from '../../model/view/members/members.ts';
 import { hasOnlyMetrics } from '../../model/view/service.ts';
 import { formatTimes, joinLabels, joinNames, plural } from '../../util/format.ts';
@@ -69,10 +69,13 @@ function describeAbsentMembers({ timeline, to }: Period, { at, endedAt = to }: P
   const episodes = timeline
     .filter((row) => Math.min(endedAt, row.endedAt ?? to) - Math.max(at, row.at) >= (endedAt - at) / 2)
     .flatMap(({ episode }) => episode ?? []);
-  const clauses = Array.from(Map.groupBy(episodes, nameAbsence), ([absence, group]) => {
-    const names = group.map(({ name }) => name).sort(compareNames);
-    return `${joinNames(names)} ${plural(names, 'was', 'were')} ${absence}`;
-  });
+  const clauses = Array.from(
+    Map.groupBy(episodes, ({ state }) => state),
+    ([absence, group]) => {
+      const names = group.map(({ name }) => name).sort(compareNames);
+      return `${joinNames(names)} ${plural(names, 'was', 'were')} ${absence}`;
+    },
+  );
   return clauses.length === 0 ? '' : ` while ${joinNames(clauses)}`;
 }
 

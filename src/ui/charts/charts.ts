@@ -80,9 +80,23 @@ export function selectTimeScale({ view, state, columns, display }: PaneContext):
     ...view.members.map(({ label }) => Math.min(15, measureWidth(sanitize(label, display)))),
   );
   const margin = nameColumns + 1 + boundColumns + 1;
-  // The write chart also shows what the WAL had before the first sample, and all charts share one time axis.
-  const readSeconds = (view.at - (view.past?.writesFrom ?? view.at)) / 1000;
+  // The charts share one time axis, which also covers the writes and the outages before the first sample.
+  const outage = listWriteOutages(view).find(({ at }) => at > view.at - lookBackSeconds * 1000);
+  const outageFrom = outage && outage.at < view.at - view.watchedSeconds * 1000 ? outage.at - outageMarginMs : view.at;
+  const readSeconds = (view.at - Math.min(view.past?.writesFrom ?? view.at, outageFrom)) / 1000;
   const history = { ...view, watchedSeconds: Math.max(view.watchedSeconds, readSeconds) };
   const maxSeconds = readSeconds > 0 ? lookBackSeconds : maxSpanSeconds.chart;
   return fitTimeScale(history, columns - margin, state.zoomed ? maxSpanSeconds.zoomed : maxSeconds);
 }
+
+/** Keeps an outage off the edge of the axis, where the open bucket would push it out. */
+const outageMarginMs = 30_000;
+
+/** The periods in which writes failed, watched or read, oldest first. */
+export const listWriteOutages = ({
+  writeAvailability = [],
+  at: now,
+}: ClusterView): readonly { at: number; endedAt: number }[] =>
+  writeAvailability.flatMap(({ at, value }, index) =>
+    value === 'fail' ? { at, endedAt: writeAvailability[index + 1]?.at ?? now } : [],
+  );

@@ -6,14 +6,19 @@ import { type Area, type Line, type PaneContext, pickArea, type Tone } from '../
 import { formatElapsed } from '../widgets/format.ts';
 import { Lines } from '../widgets/lines.tsx';
 import { row, sanitize, span } from '../widgets/row.ts';
-import { selectTimeScale } from './charts.ts';
+import { listWriteOutages, selectTimeScale } from './charts.ts';
 import { getColumnSeconds, type TimeScale } from './time-scale.ts';
 
-type TimeAxisProps = { readonly area: Area; readonly time: TimeScale; readonly marks: readonly Label[] };
+type TimeAxisProps = {
+  readonly area: Area;
+  readonly time: TimeScale;
+  readonly marks: readonly Label[];
+  readonly outages?: readonly Label[] | undefined;
+};
 
 type Label = { readonly column: number; readonly text: string; readonly tone: Tone };
 
-/** The axis below all charts. It has a tick for each mark, maintenance step and burst. */
+/** The axis below all charts. It has a bar for each outage, and a tick for each mark, maintenance step and burst. */
 export const TimeAxis = memo(function TimeAxis(props: TimeAxisProps): ReactElement {
   return <Lines area={props.area} lines={[drawAxis(props)]} />;
 }, isDeepStrictEqual);
@@ -22,29 +27,41 @@ export function selectTimeAxis(context: PaneContext): TimeAxisProps {
   const { view } = context;
   const time = selectTimeScale(context);
   const toBucket = (at: number) => Math.floor(at / time.bucketSeconds / 1000);
-  const marks = listMarks(view).flatMap(({ at, text, tone }) => {
-    // The open bucket is not drawn, so its marks go in the last column.
-    const column = time.columns - 1 - Math.max(0, toBucket(view.at) - 1 - toBucket(at)) * time.stretch;
-    return column >= 0 && at <= view.at ? { column, text, tone } : [];
+  // The open bucket is not drawn, so its marks go in the last column.
+  const toColumn = (at: number) => time.columns - 1 - Math.max(0, toBucket(view.at) - 1 - toBucket(at)) * time.stretch;
+  const marks = listMarks(view).flatMap(({ at, text, tone }) =>
+    toColumn(at) >= 0 && at <= view.at ? { column: toColumn(at), text, tone } : [],
+  );
+  const bar = context.display.glyphs === 'ascii' ? '=' : '━';
+  const outages = listWriteOutages(view).flatMap(({ at, endedAt }): Label | [] => {
+    const column = Math.max(0, toColumn(at) + 1 - time.stretch);
+    const width = toColumn(endedAt) + 1 - column;
+    return width > 0 ? { column, text: bar.repeat(width), tone: 'critical' } : [];
   });
-  return { area: pickArea(context), time, marks };
+  return { area: pickArea(context), time, marks, outages };
 }
+
+const outageName = 'no writes';
 
 const tickSeconds = [15, 30, 60, 120, 180, 300, 600, 900, 1800, 3600];
 const minTickColumns = 20;
 
 /** Labels that would overlap an earlier one are left out. */
-export function drawAxis({ area: { columns, display }, time, marks }: TimeAxisProps): Line {
+export function drawAxis({ area: { columns, display }, time, marks, outages = [] }: TimeAxisProps): Line {
   const placed: Label[] = [];
   const tryPlace = (label: Label, gap: number) => {
     const end = label.column + measureWidth(label.text);
     const isFree = placed.every(
       ({ column, text }) => end + gap <= column || column + measureWidth(text) + gap <= label.column,
     );
-    if (isFree && label.column >= 0) placed.push(label);
+    return isFree && label.column >= 0 && end <= time.columns && placed.push(label) > 0;
   };
   const tick = display.glyphs === 'ascii' ? '^' : '▴';
   const times = listTimes(time);
+  for (const bar of outages) tryPlace(bar, 0);
+  for (const { column, text, tone } of outages.toReversed())
+    if (!tryPlace({ column: column - outageName.length - 1, text: outageName, tone }, 1))
+      tryPlace({ column: column + text.length + 1, text: outageName, tone }, 1);
   for (const label of times.slice(0, 1)) tryPlace(label, 1);
   for (const mark of marks) {
     const text = `${sanitize(mark.text, display)} ${tick}`;

@@ -7,6 +7,7 @@ import { summarizeSafeToStop } from '../../model/maintenance/can-drain.ts';
 import type { MaintenanceSignal } from '../../model/maintenance/signal.ts';
 import { formatSignal } from '../../model/maintenance/signal.ts';
 import type { Diagnosis } from '../../model/summary/diagnosis.ts';
+import { describeLastIncident } from '../../model/summary/recent-past.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { fitText, measureWidth, splitSentences, wrapText } from '../../text/width.ts';
 import { formatClock, formatDay } from '../../util/time.ts';
@@ -21,6 +22,8 @@ type HeaderProps = {
   readonly signal: (MaintenanceSignal & { readonly isPast: boolean }) | undefined;
   /** The second line. It is undefined if the user asked for a one-line header. */
   readonly summary: Summary | undefined;
+  /** The forms of the last incident, longest first. It takes the blank line above the table. */
+  readonly incident?: readonly string[] | undefined;
 };
 
 type Summary = { readonly message: Message; readonly tone: Tone; readonly counter: string; readonly counterTone: Tone };
@@ -71,6 +74,7 @@ export function selectHeader(context: PaneContext, facts: FrameFacts): HeaderPro
   const { view, diagnosis, state } = context;
   const { goOn } = diagnosis;
   const { changes } = view.leader;
+  const incident = describeLastIncident(view);
   const stableTone = changes > 0 ? 'plain' : 'dim';
   const counterTone = view.isLeaderUnstable ? 'warning' : stableTone;
   return {
@@ -78,6 +82,7 @@ export function selectHeader(context: PaneContext, facts: FrameFacts): HeaderPro
     verdict: selectVerdict(context, facts),
     signal: goOn && { ...goOn, isPast: facts.paused && facts.mode === 'live' },
     summary: state.hasFullHeader ? { ...selectMessage(context), counter: formatCounter(view), counterTone } : undefined,
+    incident: incident && listForms(incident),
   };
 }
 
@@ -109,7 +114,7 @@ function formatCounter({ leader: { changes, firstChangeAt, coveredSeconds, spans
   return `leader changes (${window}): ${isKnown ? changes : '-'}`;
 }
 
-export function drawHeader({ area, verdict, signal, summary }: HeaderProps): Line[] {
+export function drawHeader({ area, verdict, signal, summary, incident }: HeaderProps): Line[] {
   const { columns, display } = area;
   const lines = [drawVerdict(verdict, area)];
   if (signal) {
@@ -121,15 +126,40 @@ export function drawHeader({ area, verdict, signal, summary }: HeaderProps): Lin
       '';
     lines.push(row(columns, [question, badge, span(text, 'bold')]));
   }
-  if (summary === undefined) return lines;
+  if (summary === undefined) return incident ? [...lines, row(columns, drawIncident(incident, area, columns))] : lines;
   const { tone, counter, counterTone } = summary;
   const available = columns - measureWidth(counter);
   const variants = listForms(summary.message).map((text) => sanitize(text, display));
+  if (incident && area.rows > lines.length + 1) {
+    const count = span(counter, counterTone);
+    const [beside] = variants.filter((text) => measureWidth(text) <= available - 2);
+    if (beside !== undefined)
+      return [
+        ...lines,
+        row(columns, [cell(beside, available, tone), count]),
+        row(columns, drawIncident(incident, area, columns)),
+      ];
+    // A long message takes its whole row, and the counter moves down.
+    const [message = ''] = splitMessage(variants, columns, 0);
+    const past = drawIncident(incident, area, available - 2);
+    const blank = span(' '.repeat(Math.max(0, available - measureSpans(past))));
+    return [...lines, row(columns, [span(message, tone)]), row(columns, [...past, blank, count])];
+  }
   const [first = '', second = ''] = splitMessage(variants, available - 2, area.rows > lines.length + 1 ? columns : 0);
   return [
     ...lines,
     row(columns, [cell(first, available, tone), span(counter, counterTone)]),
     row(columns, [span(second, tone)]),
+  ];
+}
+
+function drawIncident(forms: readonly string[], { display }: Area, columns: number): readonly Span[] {
+  const label = span('past  ', 'dim');
+  const texts = forms.map((form) => sanitize(form, display));
+  const available = columns - measureSpans([label]);
+  return [
+    label,
+    cell(texts.find((text) => measureWidth(text) <= available) ?? texts.at(-1) ?? '', available, 'accent'),
   ];
 }
 

@@ -217,7 +217,7 @@ describe('the WAL', () => {
 
   /** At a `hole`, a snapshot has replaced ten entries. */
   type Entry = Buffer | typeof addMember | 'election' | 'hole';
-  function read(
+  async function read(
     entries: readonly Entry[],
     { lastIndex = Infinity, skipNodes = false, term = 2, writtenAt = until } = {},
   ) {
@@ -232,7 +232,9 @@ describe('the WAL', () => {
     const file = join(walDir, '0000000000000000-0000000000000001.wal');
     writeFileSync(file, encodeWal([...records, { committed: index, term: term + 1 }]).bytes);
     utimesSync(file, writtenAt / 1000, writtenAt / 1000);
-    return readWalPast({ dataDir: '', walDir }, { until, lastIndex, skipNodes, signal });
+    const { wal, ...problem } = await readWalPast({ dataDir: '', walDir }, { until, lastIndex, skipNodes, signal });
+    if (wal === undefined) throw Object.assign(new Error(problem.walProblem), problem);
+    return wal;
   }
   const listEvents = async (...args: Parameters<typeof read>) =>
     (await read(...args)).events.map(({ kind, at }) => `${kind} ${(until - at) / 1000}`);

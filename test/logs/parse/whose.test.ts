@@ -126,7 +126,7 @@ test('drops the stored values that old releases logged', () => {
 describe('previously misparsed files', () => {
   const readGists = (name: string) =>
     summarizeEntries(
-      parseLogText(decodeText(readFileSync(join(import.meta.dirname, `../../../fixtures/files/${name}.log`)))).entries,
+      parseLogText(decodeText(readFileSync(join(import.meta.dirname, `../../fixtures/files/${name}.log`)))).entries,
     );
 
   test.each([

@@ -55,7 +55,9 @@ export function formatPast(
         ...flags(one),
       ]),
     ),
-    ...elections.map((one) => ['election', age(one.at), `${name(one.fromId)}>${name(one.toId)}`, ...flags(one)]),
+    ...elections.map((one) =>
+      ['election', age(one.at), `${name(one.fromId)}>${name(one.toId)}`, one.kind ?? []].flat(),
+    ),
     ...outages.map((one) => ['outage', `${age(one.from)}..${age(one.to)}`, one.reason, ...flags(one)]),
     ...notes.map(({ kind, memberId, at }) => [name(memberId), kind, age(at)]),
     [

@@ -39,16 +39,16 @@ export function estimateLoopExpiry({ runs, startedAt }: LoggedRuns, maxRunSecond
   return lastAt + clamp(backoffSeconds * backoffFactor, minWaitSeconds, maxBackoffSeconds) * 1000;
 }
 
-export function findLoggedLoop(history: LoggedRuns | undefined): LoggedLoop | undefined {
+export function findLoggedLoop(history: LoggedRuns | undefined, now?: number): LoggedLoop | undefined {
   const runs = history === undefined ? [] : listShortRuns(history);
-  if (history === undefined || !isLoggedLoop(history, runs)) return undefined;
+  if (history === undefined || !isLoggedLoop(history, runs, now)) return undefined;
   const expiresAt = estimateLoopExpiry({ ...history, runs });
   return { restarts: history.containerRestarts ?? runs.length, runs, expiresAt };
 }
 
 /** Returns the loop only while another exit is expected. */
 export function findOngoingLoop(history: LoggedRuns | undefined, now: number): LoggedLoop | undefined {
-  const loop = findLoggedLoop(history);
+  const loop = findLoggedLoop(history, now);
   return loop !== undefined && now < loop.expiresAt ? loop : undefined;
 }
 
@@ -73,15 +73,32 @@ export function listShortRuns(
 const minBackoffSeconds = 9;
 
 /** The kubelet keeps too few logs for the rule, so its restart count stands in for the missing runs. */
-function isLoggedLoop({ containerRestarts, startedAt, bootedAt = 0 }: LoggedRuns, runs: readonly LoggedRun[]): boolean {
+function isLoggedLoop(
+  { containerRestarts, startedAt, bootedAt = 0 }: LoggedRuns,
+  runs: readonly LoggedRun[],
+  now: number | undefined,
+): boolean {
   if (containerRestarts === undefined) return isCrashLoop(runs);
   // A changed manifest makes a new pod, whose count starts at 0. Earlier runs ended because of that change.
   const ofPod = startedAt === undefined ? containerRestarts + 1 : containerRestarts;
   const [only] = runs;
   if (ofPod < 2 || only === undefined) return false;
+  // The count includes every reboot, so only the backoff shows that a stop by a signal was more than the second.
+  if (runs.every(({ kind }) => kind === 'stopped'))
+    return isCrashLoop(runs) || (ofPod >= crashLoopExits && hasLongBackoff(runs, startedAt ?? now));
   if (runs.length > 1) return true;
   // The kubelet soon deletes all but the last log. The count includes every reboot, so it proves nothing by itself.
   const wasRestart = only.endedAt - (only.seconds ?? 0) * 1000 > bootedAt + timings.bootSeconds * 1000;
   if (startedAt !== undefined) return wasRestart || startedAt - only.endedAt >= minBackoffSeconds * 1000;
   return hasFailed(only) || (wasRestart && containerRestarts >= crashLoopExits);
 }
+
+/** The backoff doubles with each exit, and the kubelet can add up to 15 seconds to it. */
+const thirdBackoffSeconds = 3 * minBackoffSeconds;
+
+const hasLongBackoff = (runs: readonly LoggedRun[], startedAt: number | undefined): boolean =>
+  runs.some(({ endedAt }, index) => {
+    const next = runs[index + 1];
+    const nextStart = next ? next.endedAt - (next.seconds ?? 0) * 1000 : (startedAt ?? endedAt);
+    return nextStart - endedAt >= thirdBackoffSeconds * 1000;
+  });

@@ -2,11 +2,15 @@ import { timings } from '../../core/timings.ts';
 import { getQuorumSize, isLearner, seesLeader } from '../../sample/access.ts';
 import type { LogEvent } from '../../sample/past-sample.ts';
 import { findHighestStatus, findReportedLeader } from '../../sample/raft-status.ts';
-import type { ClusterSample } from '../../sample/sample.ts';
+import type { ClusterSample, MemberSample } from '../../sample/sample.ts';
 import { sumSeries } from '../../sample/series-index.ts';
+import { getMemberVersion } from '../../sample/versions.ts';
 import { getLocalStartTime } from '../episodes/process-start.ts';
 import type { PastEvidence, PastSource } from './evidence.ts';
 import { walClockErrorMs } from './wal-clock.ts';
+
+/** The leader handed over, or an election timeout passed. */
+export type ElectionKind = 'transfer' | 'failover';
 
 /** The WAL has no member IDs for an election, so only the winner of the current term is known from it. */
 export type PastElection = {
@@ -16,9 +20,7 @@ export type PastElection = {
   readonly term: number;
   readonly fromId: string | undefined;
   readonly toId: string | undefined;
-  /** The log shows that the leader handed over, or that an election timeout passed. Otherwise neither is set. */
-  readonly isTransfer?: boolean | undefined;
-  readonly isFailover?: boolean | undefined;
+  readonly kind?: ElectionKind | undefined;
   readonly source: PastSource;
 };
 
@@ -27,7 +29,7 @@ export const leaderChangeFamily = 'etcd_server_leader_changes_seen_total';
 /** Returns the elections, oldest first, and the time from which none is missing. */
 export function listPastElections(evidence: PastEvidence): { elections: readonly PastElection[]; from: number } {
   const { facts, clock, span, sample } = evidence;
-  const logged = readLoggedElections(evidence.logged);
+  const logged = readLoggedElections(evidence.logged, sample.members.every(hasPreVote));
   const current = findReportedLeader(sample);
   if (current.state === 'leader' && current.term !== undefined) logged.winners.set(Number(current.term), current.id);
   const byTerm = new Map(logged.elections.map((election) => [election.term, election]));
@@ -37,12 +39,15 @@ export function listPastElections(evidence: PastEvidence): { elections: readonly
     if (walAt === undefined) continue;
     const known = byTerm.get(term);
     // A member that was away logs an election only when it learns of it.
-    const isLogExact = (known?.isFailover || known?.isTransfer) && known.at <= walAt + walClockErrorMs;
+    const isLogExact = known?.kind !== undefined && known.at <= walAt + walClockErrorMs;
     const dated = isLogExact ? known : ({ at: Math.min(walAt, span.to), source: 'wal' } as const);
     byTerm.set(term, { fromId: undefined, ...known, ...dated, walAt, term, toId: logged.winners.get(term) });
   }
   const elections = [...byTerm.values()].sort((a, b) => a.term - b.term);
-  const logFrom = Math.max(facts.log?.from ?? Infinity, logged.from);
+  // A log can drop lines. If it lacks the current term, any election after its last one can be missing.
+  const lastTerm = evidence.logged.findLast(({ kind }) => kind === 'leader')?.term;
+  const isLogBehind = evidence.isLogQuiet || (lastTerm ?? Infinity) < evidence.term;
+  const logFrom = isLogBehind ? Infinity : Math.max(facts.log?.from ?? Infinity, logged.from);
   const filesFrom = isLocalMemberCurrent(evidence) ? Math.min(findWalReach(evidence), logFrom) : Infinity;
   return {
     elections: elections.map((one, index) => ({ ...one, fromId: one.fromId ?? elections[index - 1]?.toId })),
@@ -66,7 +71,7 @@ function isLocalMemberCurrent({ facts, sample }: PastEvidence): boolean {
 }
 
 /** `from` is set if the member found a leader after its start, and the log does not show whether that one was new. */
-function readLoggedElections(events: readonly LogEvent[]) {
+function readLoggedElections(events: readonly LogEvent[], usesPreVote: boolean) {
   const elections: PastElection[] = [];
   const winners = new Map<number, string | undefined>();
   let last: { readonly id: string | undefined; readonly term?: number } | undefined;
@@ -83,7 +88,14 @@ function readLoggedElections(events: readonly LogEvent[]) {
     const isNewCluster = term <= 2 || (has('start') && !has('restart'));
     const hasChanged = last === undefined ? hasVoted : last.id !== toId || (last.term ?? (hasVoted ? 0 : term)) < term;
     if (hasChanged && !isNewCluster)
-      elections.push({ at, term, fromId: last?.id, toId, source: 'log', ...classifyElection(recent, hasVoted) });
+      elections.push({
+        at,
+        term,
+        fromId: last?.id,
+        toId,
+        source: 'log',
+        kind: classifyElection(recent, event, usesPreVote),
+      });
     if (last === undefined && !hasVoted) from = at;
     winners.set(term, toId);
     last = { id: toId, term };
@@ -92,15 +104,27 @@ function readLoggedElections(events: readonly LogEvent[]) {
   return { elections, winners, from };
 }
 
-/** `events` ends with the new leader. */
-function classifyElection(events: readonly LogEvent[], hasVoted: boolean): Partial<PastElection> {
-  const end = events.at(-1)?.at ?? 0;
-  const last = events.filter(({ at }) => at >= end - timings.failoverSeconds * 1000);
-  const lostAt = events.find(({ kind }) => kind === 'leader-lost')?.at ?? end;
-  if (end - lostAt >= 1000 || last.some(({ kind }) => kind === 'pre-vote')) return { isFailover: true };
-  // etcd 3.4 has no pre-vote by default, so a transfer is assumed only if the member had lost no peer.
-  const isQuiet = last.every(({ kind }) => kind !== 'peer-closed' && kind !== 'peer-timeout' && kind !== 'start');
-  return hasVoted && isQuiet ? { isTransfer: true } : {};
+/** Pre-vote is the default since etcd 3.5. */
+const hasPreVote = (member: MemberSample): boolean => getMemberVersion(member)?.startsWith('3.4.') !== true;
+
+/** Classifies the election that ended with `leader`, from a member's events, oldest first. Undefined means unknown. */
+export function classifyElection(
+  events: readonly LogEvent[],
+  { at: end, term = 0 }: Pick<LogEvent, 'at' | 'term'>,
+  usesPreVote: boolean,
+): ElectionKind | undefined {
+  const before = events.filter(({ at }) => at <= end);
+  const last = before.filter(({ at }) => at >= end - timings.failoverSeconds * 1000);
+  const has = (kind: LogEvent['kind'], inTerm: number) =>
+    last.some((event) => event.kind === kind && (event.term ?? inTerm) === inTerm);
+  if (has('transfer', term - 1)) return 'transfer';
+  const onset = before.findLast(({ kind }) => kind === 'leader-lost' || kind === 'start');
+  if (has('pre-vote', term - 1) || (onset?.kind === 'leader-lost' && end - onset.at > 1000)) return 'failover';
+  // Only the two members of a transfer log it. The others see a vote without a pre-vote, as after a failure without one.
+  const isLost = ({ kind, memberId, at }: LogEvent) =>
+    (kind === 'peer-closed' || kind === 'peer-timeout') &&
+    !last.some((other) => other.kind === 'peer-back' && other.memberId === memberId && other.at > at);
+  return usesPreVote && has('vote', term) && onset?.kind !== 'start' && !last.some(isLost) ? 'transfer' : undefined;
 }
 
 /**

@@ -14,6 +14,10 @@ export type PastEvidence = {
   readonly clock: WalClock | undefined;
   /** The events of the log within the window. */
   readonly logged: readonly LogEvent[];
+  /** The running process logs only warnings, so its log has no election, start or reconnection. */
+  readonly isLogQuiet: boolean;
+  /** The highest raft term in the first sample, or 0. */
+  readonly term: number;
 };
 
 /** A period in which the local member had no leader. `to` is Infinity if it lasts until the first sample. */

@@ -1,3 +1,4 @@
+import { clamp } from '../../../util/math.ts';
 import { timings } from '../../core/timings.ts';
 import { getQuorumSize, isLearner } from '../../sample/access.ts';
 import type { PastAbsence } from './absences.ts';
@@ -52,12 +53,12 @@ const minOutageMs = 2000;
 
 /** A gap in the WAL counts only together with a failure, because its writers could have stopped on their own. */
 export function listPastOutages(evidence: OutageEvidence): readonly PastOutage[] {
-  const { clock, leaderless, absences } = evidence;
+  const { clock, leaderless } = evidence;
   const gaps = (clock?.gaps ?? []).filter(({ to }) => to < evidence.span.to);
-  const isTransfer = ({ to }: WallSpan) => evidence.elections.some((one) => one.isTransfer && one.at === to);
+  const isTransfer = ({ to }: WallSpan) => evidence.elections.some((one) => one.kind === 'transfer' && one.at === to);
   const logged = leaderless
     .filter((span) => !isTransfer(span))
-    .flatMap((span) => toLoggedOutage(span, gaps, absences) ?? []);
+    .flatMap((span) => toLoggedOutage(span, gaps, evidence) ?? []);
   const others = gaps
     .filter((gap) => !logged.some((outage) => measureOverlapMs(gap, outage) >= 0))
     .flatMap((gap) => explainGap(gap, evidence) ?? []);
@@ -67,27 +68,42 @@ export function listPastOutages(evidence: OutageEvidence): readonly PastOutage[]
 function toLoggedOutage(
   span: LeaderlessSpan,
   gaps: readonly WallSpan[],
-  absences: OutageEvidence['absences'],
+  { absences, logged }: OutageEvidence,
 ): PastOutage | undefined {
   const gap = gaps.findLast(({ from, to }) => from <= span.to && to >= span.from - walClockErrorMs);
-  const lostAt = findQuorumLoss(span, absences);
   const hasRestarts = haveMostRestarted({ from: gap?.from ?? span.from, to: span.to }, absences);
-  // A member notices the loss of its leader only after an election timeout, or when it starts.
-  const earliest = span.followsStart && hasRestarts ? -Infinity : span.from - failoverMs;
-  const from = Math.max(earliest, Math.min(span.from, gap?.from ?? Infinity, lostAt ?? Infinity));
   // Members that are started one after another wait for each other, which interrupts nothing in a new cluster.
-  if (span.to - from < minOutageMs || (span.followsStart && !hasRestarts)) return undefined;
-  const isLoss = lostAt !== undefined || hasRestarts || span.to - span.from > failoverMs;
-  const isPartial = span.followsStart && gap === undefined;
-  return { from, to: span.to, reason: isLoss ? 'quorum-lost' : 'election', isPartial, source: 'log' };
+  if (span.followsStart && !hasRestarts) return undefined;
+  const isLoss = findQuorumLoss(span, absences) !== undefined || hasRestarts || span.to - span.from > failoverMs;
+  let start = dateQuorumLoss(span, absences);
+  // The WAL has the clocks of other hosts, so it dates only what the log cannot: a failover, or a time before a start.
+  if (gap !== undefined && (span.followsStart || !isLoss)) {
+    const ledAt = logged.findLast(({ kind, at }) => kind === 'leader' && at < span.from)?.at ?? -Infinity;
+    const earliest = span.followsStart ? ledAt : span.from - failoverMs;
+    start = { from: Math.max(earliest, Math.min(start.from, gap.from)), isPartial: isLoss };
+  }
+  if (span.to - start.from < minOutageMs) return undefined;
+  return { ...start, to: span.to, reason: isLoss ? 'quorum-lost' : 'election', source: 'log' };
 }
 
-/** Returns the first time in the period at which too many voters were absent for a quorum. */
-function findQuorumLoss(span: WallSpan, absences: OutageEvidence['absences']): number | undefined {
+type VoterAbsences = readonly (readonly (WallSpan & Pick<PastAbsence, 'isPartial'>)[])[];
+
+/**
+ * Returns the start of the outage that left a member without a leader. The member gives up on its leader only after an
+ * election timeout, so the start is a bound unless the lost connections show it.
+ */
+export function dateQuorumLoss(span: LeaderlessSpan, absences: VoterAbsences): { from: number; isPartial: boolean } {
+  const loss = findQuorumLoss(span, absences);
+  const from = clamp(loss?.from ?? span.from, span.from - failoverMs, span.from);
+  return { from, isPartial: span.followsStart || loss?.from !== from || loss.isPartial === true };
+}
+
+/** Returns the first absence in the period with which too many voters were absent for a quorum. */
+function findQuorumLoss(span: WallSpan, absences: VoterAbsences): VoterAbsences[number][number] | undefined {
   const all = absences.flat();
   const countAbsent = (at: number) => all.filter(({ from, to }) => from <= at && to > at + minOutageMs).length;
-  const onsets = all.filter((absence) => measureOverlapMs(absence, span) > 0).map(({ from }) => from);
-  return onsets.sort((a, b) => a - b).find((at) => countAbsent(at) > countTolerated(absences));
+  const during = all.filter((absence) => measureOverlapMs(absence, span) > 0).sort((a, b) => a.from - b.from);
+  return during.find(({ from }) => countAbsent(from) > countTolerated(absences));
 }
 
 const countTolerated = (voters: readonly unknown[]): number => voters.length - getQuorumSize(voters.length);
@@ -106,24 +122,29 @@ const maxFailoverGapMs = 2 * failoverMs;
 
 function explainGap(gap: WallSpan, { elections, absences }: OutageEvidence): PastOutage | undefined {
   const election = elections.find(({ walAt }) => walAt === gap.to);
-  if (election === undefined || election.isTransfer) return undefined;
+  if (election === undefined || election.kind === 'transfer') return undefined;
   if (haveMostRestarted({ ...gap, to: gap.to + walClockErrorMs }, absences))
-    return { ...gap, reason: 'quorum-lost', source: 'wal' };
+    // A leader without quorum still appends entries until it steps down.
+    return { ...gap, reason: 'quorum-lost', isPartial: true, source: 'wal' };
   const isSoleVoter = absences.length === 1;
   return isSoleVoter || gap.to - gap.from <= maxFailoverGapMs
     ? { ...gap, reason: 'election', source: 'wal' }
     : undefined;
 }
 
-/** Each member raises an alarm of its own, and all are disarmed together. */
-function listAlarms({ logged }: PastEvidence): readonly PastOutage[] {
+/** The log has the exact times, but only before etcd 3.6. Each member's alarm is disarmed together with the others. */
+function listAlarms({ logged, facts, clock }: PastEvidence): readonly PastOutage[] {
+  const isAlarm = ({ kind }: { readonly kind: string }) => kind.startsWith('nospace-');
+  const source = logged.some(isAlarm) ? 'log' : 'wal';
+  const written = (facts.wal?.events ?? []).filter(isAlarm).map((event) => ({ ...event, at: clock?.dateEvent(event) }));
   const outages: PastOutage[] = [];
   let from: number | undefined;
-  for (const { kind, at } of logged) {
+  for (const { kind, at } of source === 'log' ? logged.filter(isAlarm) : written) {
     if (kind === 'nospace-raised') from ??= at;
-    if (kind !== 'nospace-disarmed' || from === undefined) continue;
-    outages.push({ from, to: at, reason: 'nospace', source: 'log' });
-    from = undefined;
+    else {
+      if (from !== undefined && at !== undefined) outages.push({ from, to: at, reason: 'nospace', source });
+      from = undefined;
+    }
   }
   return outages;
 }

@@ -4,6 +4,7 @@ import { lookBackSeconds, type PastSample } from '../../sample/past-sample.ts';
 import { findMemberLabel, type ReportedLeader } from '../../sample/raft-status.ts';
 import type { ClusterSample, MemberSample } from '../../sample/sample.ts';
 import { type Episode, maxEpisodes } from '../episodes/episodes.ts';
+import { getLocalStartTime } from '../episodes/process-start.ts';
 import type { SampleTime, ValueChange } from '../store/value-changes.ts';
 import type { WritesState } from '../write-availability.ts';
 import { addRestarts, listLostConnections, listOwnAbsences, type PastAbsence, toOwnAbsence } from './absences.ts';
@@ -22,6 +23,7 @@ export type Past = {
   /** The time of the first sample. */
   readonly until: number;
   readonly clock: WalClock | undefined;
+  readonly isLogQuiet: boolean;
   /** By member ID. All have ended. */
   readonly episodes: ReadonlyMap<string, readonly Episode[]>;
   readonly leaders: readonly ValueChange<ReportedLeader>[];
@@ -45,12 +47,21 @@ type WithPast = { changes(name: 'past'): readonly ValueChange<Past>[] };
 
 export const getPast = (moment: WithPast): Past | undefined => moment.changes('past').at(-1)?.value;
 
-/** `first` is the time of the first sample, and `sample` has the facts. */
-export function derivePast(facts: PastSample, sample: ClusterSample, first: SampleTime): Past {
+/** The time of the first sample, and its highest raft term. */
+export type PastEnd = SampleTime & { readonly term?: bigint | undefined };
+
+/** `sample` has the facts. */
+export function derivePast(facts: PastSample, sample: ClusterSample, first: PastEnd): Past {
   const span = { from: first.at - lookBackSeconds * 1000, to: first.at };
   const clock = facts.wal && createWalClock(facts.wal, first.at);
-  const logged = (facts.log?.events ?? []).filter(({ at }) => at >= span.from && at <= span.to);
-  const evidence = { span, facts, sample, clock, logged };
+  const { events = [], infoAt = Infinity } = facts.log ?? {};
+  const startedAt = getLocalStartTime(sample.members.find(({ id }) => id === facts.memberId)?.metrics) ?? 0;
+  const isLogQuiet = infoAt === 0 || infoAt < startedAt - timings.startSeconds * 1000;
+  // A quiet log has the loss of a peer but not its return. A delay is complete in itself.
+  const logged = events.filter(
+    ({ at, seconds }) => at >= span.from && at <= span.to && (!isLogQuiet || seconds !== undefined),
+  );
+  const evidence = { span, facts, sample, clock, logged, isLogQuiet, term: Number(first.term ?? 0) };
   const toTime = (at: number): SampleTime => ({
     sampleNumber: Math.min(-1, Math.floor((at - first.at) / 2000)),
     at,
@@ -74,6 +85,7 @@ export function derivePast(facts: PastSample, sample: ClusterSample, first: Samp
     facts,
     until: first.at,
     clock,
+    isLogQuiet,
     episodes: new Map(sample.members.map((member) => [member.id, toEpisodes(member)])),
     leaders: listLeaders(elections, outages, electionsFrom, sample).map(({ at, value }) => ({ ...toTime(at), value })),
     writes: outages.flatMap(({ from, to }): ValueChange<WritesState>[] => [
@@ -155,7 +167,7 @@ function toEpisode(absence: PastAbsence, previous: PastAbsence | undefined, cont
 function wasCordonedAt(at: number, { member: { node, name }, facts }: EpisodeContext): boolean {
   if (node?.cordoned && (node.cordonedAt ?? Infinity) <= at) return true;
   const own = (facts.wal?.events ?? []).filter((event) => event.node === (node?.name ?? name));
-  return own.findLast((event) => event.at <= at)?.kind === 'cordon';
+  return own.findLast((event) => event.at <= at && event.kind !== 'reboot')?.kind === 'cordon';
 }
 
 /** The ID and the name of a leader are empty if no source has them. */

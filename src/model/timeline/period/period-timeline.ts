@@ -1,28 +1,18 @@
 import { trimPeriod } from '../../core/message.ts';
 import { compareSeverity } from '../../core/severity.ts';
 import { isPresent } from '../../core/step.ts';
-import type { Episode } from '../../history/episodes/episodes.ts';
-import {
-  findLastRestart,
-  formatRestartCount,
-  isDowntime,
-  isUnreached,
-  listEpisodes,
-} from '../../history/episodes/episodes.ts';
+import { formatRestartCount } from '../../history/episodes/episodes.ts';
 import type { Moment } from '../../history/moment.ts';
 import { shiftTimes } from '../../history/store/elapsed-time.ts';
-import { getUniqueLabel } from '../../sample/access.ts';
 import type { Diagnosis } from '../../summary/diagnosis.ts';
 import { getDiagnosis } from '../../summary/diagnosis.ts';
 import type { Badge } from '../../summary/state-definition.ts';
 import { badgeLabels } from '../../summary/state-definition.ts';
 import { getBadge } from '../../summary/states.ts';
 import type { Finding } from '../../view/finding.ts';
-import type { TimelineEntry } from '../../view/timeline-entry.ts';
+import type { MemberAbsence, TimelineEntry } from '../../view/timeline-entry.ts';
 import type { ClusterView } from '../../view/view.ts';
-import type { NamedEpisode } from '../absences.ts';
-import { findQuorumAlert } from '../outages.ts';
-import { getPeriodState } from './member-period.ts';
+import { findQuorumAlert } from '../observations.ts';
 import type { SpanTracker } from './spans.ts';
 import { createSpanTracker } from './spans.ts';
 
@@ -38,7 +28,7 @@ export type PeriodRow = Pick<TimelineEntry, 'at' | 'endedAt' | 'severity' | 'tex
   /** The reasons for an outage, in order. */
   readonly reasons?: readonly string[] | undefined;
   readonly memberId?: string | undefined;
-  readonly episode?: NamedEpisode | undefined;
+  readonly episode?: MemberAbsence | undefined;
 };
 
 /** The rows of a period, oldest first, and the number of rows dropped to bound its size. */
@@ -53,10 +43,9 @@ const maxRows = 1000;
 export function createPeriodTimeline(since: number) {
   const rows = new Map<string, PeriodRow>();
   const trackers = new Map<string, SpanTracker>();
-  /** The id of the last row of each tracker. */
-  const lastIds = new Map<string, string>();
   const pickers = new Map<string, HeadlinePicker>();
   let entries: readonly TimelineEntry[] = [];
+  let away: readonly MemberAbsence[] = [];
   let omittedCount = 0;
 
   function update(id: string, changes: Partial<PeriodRow>): void {
@@ -69,7 +58,6 @@ export function createPeriodTimeline(since: number) {
     if (ended) update(toRowId(key, ended.at, moment), ended);
     if (!open) return undefined;
     const id = toRowId(key, open.at, moment);
-    lastIds.set(key, id);
     update(id, { ...open, endedAt: undefined });
     return id;
   }
@@ -78,6 +66,10 @@ export function createPeriodTimeline(since: number) {
     if (current === entries) return;
     const ids = new Set(current.map(({ id }) => id));
     for (const entry of entries) if (!ids.has(entry.id) && wasMerged(entry, current)) rows.delete(entry.id);
+    // An absence leaves the timeline if it turns out to be brief, or part of an outage.
+    const listed = new Set(listAllAbsences(current).map(({ id }) => id));
+    for (const { id } of away) if (!listed.has(id)) rows.delete(toEpisodeRowId(id));
+    away = listAllAbsences(current).filter(({ endedAt }) => endedAt === undefined);
     const unchanged = new Set(entries);
     const changed = current.filter((entry) => !unchanged.has(entry)).reverse();
     for (const [id, row] of changed.flatMap((entry) => toRows(entry, moment))) {
@@ -87,22 +79,11 @@ export function createPeriodTimeline(since: number) {
     entries = current;
   }
 
-  /** Returns the id of the row of the member's ongoing episode. */
-  function addMember(moment: Moment, memberId: string, badge: Badge): string | undefined {
-    const member = moment.member(memberId);
-    const state = member && getPeriodState(moment, member);
-    const ongoingId = track(memberId, moment, state && state === 'down');
-    const episode = listEpisodes(moment, memberId).findLast((one) => isUnreached(one) || isDowntime(one));
-    if (!member || !episode) return ongoingId;
-    const name = getUniqueLabel(moment.sample.members, member);
-    const label = { memberId, ...describeEpisode({ ...episode, name }) };
-    const lastId = lastIds.get(memberId) ?? '';
-    const last = rows.get(lastId);
-    // The evidence of a restart can arrive after the end of the episode.
-    if (last && (last.endedAt ?? Infinity) > episode.start.at) update(lastId, { ...label, badge: last.badge ?? badge });
-    else if (findLastRestart(moment, memberId)?.sampleNumber === moment.sampleNumber)
-      update(toRowId(memberId, moment.at, moment), { ...label, at: episode.start.at, endedAt: episode.start.at });
-    return ongoingId;
+  /** Gives each new episode the current state. Returns the ids of the ongoing ones, by member. */
+  function markEpisodes(badge: Badge): ReadonlyMap<string, string> {
+    const ids = new Map(away.map(({ memberId, id }) => [memberId, toEpisodeRowId(id)]));
+    for (const id of ids.values()) if (rows.has(id)) update(id, { badge: rows.get(id)?.badge ?? badge });
+    return ids;
   }
 
   function addDiagnosis(id: string, current: Diagnosis): void {
@@ -132,12 +113,11 @@ export function createPeriodTimeline(since: number) {
   }
 
   return {
-    /** `memberIds` includes the members that have left, so that their rows end. */
-    add(moment: Moment, view: ClusterView, memberIds: readonly string[]): void {
+    add(moment: Moment, view: ClusterView): void {
       const badge = getBadge(view);
-      const episodeIds = new Map(memberIds.map((id) => [id, addMember(moment, id, badge)]));
       const outageId = track('outage', moment, isWriteOutage(view));
       addEntries(view.timeline ?? [], moment);
+      const episodeIds = markEpisodes(badge);
       const diagnosis = isProblemState(badge) ? getDiagnosis(view) : undefined;
       const owners = diagnosis ? [findEntry(entries, diagnosis)?.id, episodeIds.get(diagnosis.subject)] : [];
       const ownerIds = outageId ? [outageId] : owners.filter(isPresent);
@@ -172,41 +152,43 @@ export function compareBadges(a: Badge | undefined, b: Badge | undefined): numbe
   return Number(b?.color === 'red') - Number(a?.color === 'red') || getIndex(a) - getIndex(b);
 }
 
-/** If no other host responded either, the fault can be on etcdoc's side. */
-export function nameAbsence(episode: Episode): 'down' | 'unreachable' | 'unresponsive' {
-  if (episode.outcome === 'restarted' || episode.kind === 'port-closed') return 'down';
-  return episode.wasOutOfSight || episode.kind === 'host-unreachable' ? 'unreachable' : 'unresponsive';
-}
-
 /** A clock step does not change the id. */
 const toRowId = (key: string, at: number, { clockShiftMs }: Moment): string =>
   `${key} ${Math.round(at - clockShiftMs)}`;
 
 const blankRow: PeriodRow = { kind: 'state', at: 0, severity: 'critical', text: '', short: '' };
 
-/** Returns rows with their ids. The episodes of a downtime have their own rows, so only its elections are left. */
-function toRows({ id, events, preexisting, ...entry }: TimelineEntry, moment: Moment): [string, PeriodRow][] {
+const listAllAbsences = (entries: readonly TimelineEntry[]) => entries.flatMap(({ absences = [] }) => absences);
+
+const toEpisodeRowId = (absenceId: string): string => `episode ${absenceId}`;
+
+/** Returns rows with their ids. Each absence and election has its own row, and an outage has that of its state. */
+function toRows(source: TimelineEntry, moment: Moment): [string, PeriodRow][] {
+  const { id, events, preexisting: isPartial, absences = [], subject, ...entry } = source;
   const kind = entry.kind === 'note' && events[0]?.alertKey !== undefined ? 'alert' : entry.kind;
-  const memberId = events.find(({ step }) => step !== undefined)?.subject;
-  if (entry.source !== undefined)
-    return [[id, { ...entry, shorter: entry.shorter, kind: 'earlier', isPartial: preexisting }]];
-  if (!entry.isDowntime) return [[id, { ...entry, shorter: entry.shorter, kind, memberId, isPartial: preexisting }]];
-  return events
+  const row = { ...entry, shorter: entry.shorter, isPartial };
+  if (entry.source !== undefined) return [[id, { ...row, kind: 'earlier' }]];
+  const episodes = absences.map((absence): [string, PeriodRow] => [toEpisodeRowId(absence.id), toEpisodeRow(absence)]);
+  if (subject === undefined) return [[id, { ...row, kind }], ...episodes];
+  const elections = events
     .filter(({ category }) => category === 'leader')
-    .map(({ at, text, shorter: [short = text] = [] }) => [
+    .map(({ at, text, shorter: [short = text] = [] }): [string, PeriodRow] => [
       toRowId('leader', at, moment),
       { kind: 'note', at, endedAt: at, severity: 'info', text: short, short },
     ]);
+  return [...episodes, ...elections];
 }
 
-function describeEpisode(episode: NamedEpisode): Partial<PeriodRow> {
-  const { name, restarts, start, end } = episode;
-  const short = `${name} ${start === end ? 'restarted' : nameAbsence(episode)}`;
+function toEpisodeRow(episode: MemberAbsence): PeriodRow {
+  const { name, memberId, state, restarts, hasRebooted, at, endedAt, isPartial } = episode;
+  const verb = hasRebooted ? 'rebooted' : 'restarted';
+  const isInstant = at === endedAt && restarts.length > 0;
+  const short = `${name} ${isInstant ? verb : state}`;
   const version = restarts.at(-1)?.versions?.[1];
   const times = restarts.length > 1 ? ` ${formatRestartCount(restarts.length)} times` : '';
-  const restart = restarts.length > 0 && start !== end && `then restarted${times}`;
+  const restart = restarts.length > 0 && !isInstant && `then ${times ? 'restarted' : verb}${times}`;
   const text = [short, restart, version && `now ${version}`].filter(isPresent).join(', ');
-  return { kind: 'episode', episode, text, short };
+  return { kind: 'episode', severity: 'critical', at, endedAt, isPartial, memberId, episode, text, short };
 }
 
 type HeadlinePicker = (diagnosis: Diagnosis) => Diagnosis;
@@ -238,7 +220,7 @@ function createHeadlinePicker(): HeadlinePicker {
 function findEntry(entries: readonly TimelineEntry[], { source, short }: Diagnosis): TimelineEntry | undefined {
   // A headline without a short form describes the state, and not one problem.
   if (source === undefined || short === undefined) return undefined;
-  const ongoing = entries.filter(({ endedAt, isDowntime }) => endedAt === undefined && !isDowntime);
+  const ongoing = entries.filter(({ endedAt, subject }) => endedAt === undefined && subject === undefined);
   const hasAlert = ({ alertKeys }: TimelineEntry, { check, subject }: Finding) =>
     alertKeys?.includes(`${check} ${subject}`);
   if ('check' in source) return ongoing.find((entry) => entry.cause === undefined && hasAlert(entry, source));

@@ -129,7 +129,7 @@ export function createPeriod(since = Number.NEGATIVE_INFINITY): PeriodAggregator
         values: new Map(series.flatMap(({ values }) => values)).set(colorKey, colorOrder.indexOf(color)),
         histograms: new Map(series.flatMap(({ histograms }) => histograms)),
       });
-      timeline.add(moment, view, [...members.keys()]);
+      timeline.add(moment, view);
       lastView = view;
     },
     result() {
