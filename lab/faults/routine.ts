@@ -63,6 +63,16 @@ export const routineOperations = {
     expected: {},
     recording: { name: 'five-members', cluster: { members: 5 }, seconds: { before: 10, during: 15 } },
   },
+  'leader-moved-often': {
+    description: 'leadership is transferred six times, two seconds apart',
+    inject: async (cluster) => {
+      for (let round = 0; round < 6; round += 1) {
+        await moveLeader(cluster, await pickFollower(cluster));
+        await sleep(2_000);
+      }
+    },
+    expected: {},
+  },
   'snapshot-taken': {
     description: 'a client saves a snapshot',
     inject: async (cluster) => void (await saveSnapshot(cluster, 'taken.db')),

@@ -63,7 +63,9 @@ async function judgeOpenings(directory: string, variant: string): Promise<Openin
     const context = `${formatUtcTime(fault.startedAt)} ${fault.kind} ${fault.members}, opened on ${member}`;
     const wrong = [...judgeState(view, truth, variant), ...entries.flatMap((entry) => findInventions(entry, truth))];
     invented.push(...wrong.map((text) => `${context}: ${text}`));
-    if (!fault.hadElection && !restarts.includes(fault.kind)) continue;
+    // The last member has no files from before it joined.
+    const hasTrace = fault.kind === 'growth' ? member !== fault.members.at(-1) : fault.hadElection;
+    if (!hasTrace && !restarts.includes(fault.kind)) continue;
     expected += 1;
     const near = entries.filter(({ at, endedAt = at }) => isDuring({ at, endedAt }, fault));
     if (!namesFault(view, near, fault, member === truth.quietMember))
@@ -80,7 +82,12 @@ function judgeState(view: ClusterView, truth: Truth, variant: string): readonly 
   const elections = earlier.filter((one) => one.hadElection && one.startedAt > view.at - coveredSeconds * 1000);
   // Only the log shows that an election was a transfer.
   const isLogged = view.past?.sources.includes('of the log');
-  const suspects = elections.filter(({ kind }) => kind !== 'move-leader' || !isLogged);
+  const suspects = earlier.filter(
+    ({ kind, hadElection, startedAt }) =>
+      hadElection &&
+      startedAt > view.at - leaderChangeThreshold.seconds * 1000 &&
+      (kind !== 'move-leader' || !isLogged),
+  );
   // A `top` that had watched these would still report them.
   const isStillDue =
     (/fsync stalled/.test(headline) && earlier.some(({ kind }) => kind === 'hung-disk')) ||

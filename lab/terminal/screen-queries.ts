@@ -67,7 +67,7 @@ export function listMissingPanes(screen: string): string[] {
   const found = {
     table: /^ {2}(MEMBER|\+\d+) /.test(head),
     sparklines: /FSYNC.* p99 .*COMMIT.* p99/.test(head),
-    counter: /leader changes \(\S+\): (\d+|-)$/.test(lines[1 + shift] ?? ''),
+    counter: lines.slice(1 + shift, 3 + shift).some((line) => /leader changes \(\S+\): (\d+|-)$/.test(line)),
     alerts: lines.slice(4 + shift).some((line) => line.startsWith('Alerts: ')),
   };
   return Object.entries(found).flatMap(([pane, isPresent]) => (isPresent ? [] : pane));

@@ -67,7 +67,11 @@ function findLastLoss(member: MemberEvidence): QuorumLoss | undefined {
   const electedAt = raft.leader?.at ?? Number.NEGATIVE_INFINITY;
   const hasRepeated = count >= (noLeaderPattern.minCount ?? 1);
   // A filter can hide the election, but a compaction needs a leader too.
-  if (electedAt >= last || member.compactedAt > last) return hasRepeated ? toPastLoss(member, campaigns) : undefined;
+  if (electedAt >= last || member.compactedAt > last) {
+    const loss = toPastLoss(member, campaigns);
+    // With a long election timeout, an outage has few campaigns, but the lost connections prove it.
+    return hasRepeated || loss.isStartKnown ? loss : undefined;
+  }
   const findOnset = (kind: LogKind) => {
     const at = kinds.get(kind)?.last ?? 0;
     return at > Math.max(0, electedAt) && Math.abs(firstCampaign - at) <= maxDelayMs ? at : undefined;

@@ -178,9 +178,18 @@ describe('the timeline', () => {
     ['06:54:10', '06:55', ['runaway writer label-sync: 185 writes/s']],
     ['06:55:40', '06:57', ['5 nodes drained: no impact, 134 writes/s', 'deployments rolled out in 4 namespaces']],
     ['06:57', '07:03', []],
-    ['07:13', '07:15', ['quorum lost for ']],
-    ['07:15', '07:25', ['quorum lost for 5']],
-    ['07:25', '07:27', ['quorum lost for 20s; cp-1 down 24s, cp-2 down 22s, cp-3 down 18s']],
+    ['07:13', '07:15', ['cp-3 restarted: down 32s', 'quorum lost for 24s; cp-2 down 26s, cp-3 down 32s']],
+    ['07:15', '07:25', ['cp-3 restarted: down 56s', 'quorum lost for 52s; cp-2 down 54s, cp-3 down 56s']],
+    [
+      '07:25',
+      '07:27',
+      [
+        'cp-1 restarted',
+        'cp-2 restarted',
+        'quorum lost for 20s; cp-1 down 24s, cp-2 down 22s, cp-3 down 18s',
+        'cp-3 restarted',
+      ],
+    ],
     ['07:27:30', '07:28', ['w-01, w-02 and w-03 drained']],
     ['07:28', '07:56', ['w-06 drained']],
   ])('of a real Kubernetes recording from %s to %s has the entries %j', (from, to, texts) => {

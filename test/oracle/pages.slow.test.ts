@@ -19,18 +19,13 @@ const harmlessKinds: readonly AppliedFault['kind'][] = ['planned-reboot', 'move-
 const isHarmless = ({ kind, startedAt, recoveredAt }: AppliedFault) =>
   kind === 'restart' ? recoveredAt - startedAt < 15_000 : harmlessKinds.includes(kind);
 
-/** These pages are wrong: repeated leadership transfers count as an unstable leader. */
-const knownFalsePages: Readonly<Record<string, number>> = { 'oracle/three-hosts-leader-faults': 2 };
-
 test.each(runs)('a daemon pages at most twice for each fault of %s, and only while it lasts', async (run) => {
   const { faults, hasPeerProxies } = readTruth(join(fixtures, run));
   const watched = await watchSamples(readSamples(join(fixtures, run, runFiles.recording)), 'daemon');
   // The disks are really modest, and the proxies really delay etcd's probes.
-  const all = watched.pages.filter(
+  const pages = watched.pages.filter(
     ({ alert }) => alert.group !== 'baseline' && !(hasPeerProxies && alert.first.alert.check === 'peer-rtt-p99'),
   );
-  const pages = run in knownFalsePages ? all.filter(({ alert }) => alert.first.alert.check !== 'leader-changes') : all;
-  expect(all.length - pages.length).toBe(knownFalsePages[run] ?? 0);
   // The first sample after a fault still measures its last seconds.
   const isDuring = ({ startedAt, recoveredAt }: AppliedFault, at: number) =>
     at >= startedAt && at <= recoveredAt + 5_000;

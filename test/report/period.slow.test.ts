@@ -69,7 +69,9 @@ test.each(['three-hosts-leader-faults', 'five-members'])('the timeline of %s has
       expect(summarizePeriod(period)).toContain(`no quorum while ${joinNames(fault.members.toSorted())} were down`);
   }
   for (const { id, downtime } of members)
-    expect(downtime?.seconds).toBeCloseTo(sumSeconds(timeline.filter(({ memberId }) => memberId === id)));
+    expect(downtime?.seconds).toBeCloseTo(
+      sumSeconds(timeline.filter(({ memberId, episode }) => memberId === id && episode?.state !== 'cut off')),
+    );
   const outages = timeline.filter(({ kind, badge }) => kind === 'state' && badge?.label === 'NO WRITES');
   expect(writes.unavailable.seconds).toBeCloseTo(sumSeconds(outages));
 });

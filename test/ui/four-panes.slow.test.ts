@@ -7,6 +7,7 @@ import { listMissingPanes } from '../../lab/terminal/screen-queries.ts';
 import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import { createMonitor, type Monitor } from '../../src/model/monitor.ts';
 import { getDiagnosis } from '../../src/model/summary/diagnosis.ts';
+import { describeLastIncident } from '../../src/model/summary/recent-past.ts';
 import { renderScreenText } from '../../src/ui/dashboard.tsx';
 import { buildFrame } from '../../src/ui/frame.ts';
 import { initialState } from '../../src/ui/state.ts';
@@ -44,6 +45,8 @@ function checkScreens(monitor: Monitor): void {
     expect(screen).not.toContain('cannot be shown');
     // The headline and the impact are never cut.
     expect(lines.slice(0, 3).join('\n'), screen).not.toContain('~');
+    const hasIncident = frame.view !== undefined && describeLastIncident(frame.view) !== undefined;
+    if (columns >= 80) expect(/^past {2}\S/m.test(lines.slice(2, 4).join('\n')), screen).toBe(hasIncident);
     if (frame.diagnosis.do.length > 0) expect(screen).toMatch(/^do {4}\S/m);
   }
 }

@@ -17,6 +17,8 @@ type WalPastOptions = {
   readonly until: number;
   readonly lastIndex: number;
   readonly skipNodes: boolean;
+  /** The owner of the WAL. */
+  readonly memberId?: string | undefined;
   readonly isServerName?: IsServerName | undefined;
   readonly signal: AbortSignal;
 };
@@ -40,7 +42,7 @@ export async function readWalPast(location: DataLocation, options: WalPastOption
   const { until } = options;
   const directory = await resolveWalDirectory(location);
   const { names, writtenAt } = await pickSegments(directory, options);
-  const timeline = createWalTimeline(options);
+  const timeline = createWalTimeline(options, names[0]?.startsWith('0'.repeat(16)) ? options.memberId : undefined);
   let disarmedIn: string | undefined;
   for (const name of names) {
     const alarms = timeline.countEndedAlarms();
@@ -109,10 +111,10 @@ const oldStride = 32;
 const decodedPerSecond = { lastMinute: 64, earlier: 8 };
 
 /** Takes the entries in the order of the WAL. All are counted, and a sample of them is decoded. */
-function createWalTimeline({ until, skipNodes, isServerName }: WalPastOptions) {
+function createWalTimeline({ until, skipNodes, isServerName }: WalPastOptions, newId: string | undefined) {
   const from = until - lookBackSeconds * 1000;
   const counter = createWriteCounter(true, isServerName);
-  const tracker = createWalEventTracker();
+  const tracker = createWalEventTracker(newId);
   const ticks: [at: number, writes: number, bytes: number][] = [];
   const writers: WalPast['writers'][number][] = [];
   const periodEnds = periodAges.map((age) => until - age * 1000);
@@ -215,7 +217,7 @@ function createWalTimeline({ until, skipNodes, isServerName }: WalPastOptions) {
       closeTick();
       closePeriods(until);
       const start = ticks[0]?.[0] ?? until;
-      const events = [...tracker.events, ...Array.from(undated, (at): WalEvent => ({ kind: 'hole', at }))]
+      const events = [...tracker.events, ...Array.from(undated, (at): WalEvent => ({ kind: 'undated', at }))]
         .filter(({ at, kind }) => at >= start || kind === 'cordon' || kind === 'uncordon')
         .sort((a, b) => a.at - b.at)
         .slice(-maxEvents);

@@ -9,10 +9,13 @@ import type { RaftEntry } from '../etcd-files/wal-file.ts';
 export const isKeyWrite = ({ type, data: [firstByte] }: RaftEntry): boolean =>
   type === 0 && (firstByte === 0x22 || firstByte === 0x2a || firstByte === 0x32);
 
-/** Finds elections, member starts, alarms, missing entries, cordons and reboots. */
-export function createWalEventTracker() {
+/**
+ * Finds elections, member starts, alarms, missing entries, cordons and reboots. `newId` is the owner if this is its
+ * first WAL file, in which a snapshot can replace the entry that added it.
+ */
+export function createWalEventTracker(newId: string | undefined) {
   const events: WalEvent[] = [];
-  const added = new Set<string | undefined>();
+  const added = new Set([newId]);
   const cordoned = new Set<string>();
   const bootIds = new Map<string, string>();
   const alarmed = new Set<string | undefined>();

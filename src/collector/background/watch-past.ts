@@ -82,7 +82,14 @@ async function readFiles(
     if (location === undefined || writes?.index === undefined) throw new Error(writes?.problem ?? 'it was not opened');
     const { readWalPast } = await import('./read-wal-past.ts');
     const isServerName = matchPolledServerNames(members);
-    return readWalPast(location, { until, lastIndex: writes.index, skipNodes, isServerName, signal });
+    return readWalPast(location, {
+      until,
+      lastIndex: writes.index,
+      skipNodes,
+      memberId: server.memberId,
+      isServerName,
+      signal,
+    });
   };
   const readLog = async () =>
     (await import('./read-log-past.ts')).readLogPast(server, until, { budgetMs: logBudgetMs, signal });

@@ -40,8 +40,9 @@ export const walEventKinds = [
   'reboot',
   'nospace-raised',
   'nospace-disarmed',
-  // Until the next tick, entries are missing or damaged, or their timestamps contradict each other.
+  // Until the next tick, a snapshot has replaced some entries, or the timestamps contradict each other.
   'hole',
+  'undated',
 ] as const;
 
 export type WalEvent = {

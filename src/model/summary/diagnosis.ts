@@ -39,8 +39,8 @@ export type Diagnosis = {
   /** `brief` is the headline without its details, and `short` is the headline in a few words. */
   readonly brief?: string | undefined;
   readonly short?: string | undefined;
-  /** The headline ends with the last incident. */
-  readonly hasRecap?: boolean | undefined;
+  /** The headline without the last incidents, if it has any. */
+  readonly present?: string | undefined;
   /** Describes which requests still work, and since when the rest have failed. Empty if the cluster is healthy. */
   readonly effect: string;
   /** `why` is the evidence, `do` the advice and `dont` the action to avoid, named as in the JSON output. */
@@ -111,7 +111,7 @@ function addFallbackReason({ fallbackReason, members }: ClusterView, diagnosis: 
   };
 }
 
-type Heading = Pick<Diagnosis, 'headline' | 'brief' | 'short' | 'hasRecap'> & {
+type Heading = Pick<Diagnosis, 'headline' | 'brief' | 'short' | 'present'> & {
   /** The headline adds nothing to `brief` that the user must know. */
   readonly isRoutine?: boolean;
 };
@@ -126,7 +126,12 @@ function addRecentPast(view: ClusterView, { isRoutine, ...heading }: Heading, is
   const recaps = recapRecentPast(view, isPlain ? lookBackSeconds : timings.startSeconds);
   if (recaps.length === 0) return heading;
   const sentences = [isRoutine ? brief : trimPeriod(heading.headline), ...recaps];
-  return { headline: `${sentences.join('. ')}.`, brief: `${brief}. ${recaps[0]}`, short: brief, hasRecap: true };
+  return {
+    headline: `${sentences.join('. ')}.`,
+    brief: `${brief}. ${recaps[0]}`,
+    short: brief,
+    present: heading.headline,
+  };
 }
 
 /**

@@ -14,20 +14,30 @@ const freshMs = 60_000;
 /** What ends this soon after an incident can be part of it. */
 const afterEffectMs = 60_000;
 
-/** The last failure that has ended, and the last outage of the window if that is another. The first matters more. */
+const maxIncidents = 3;
+
+/** The last failure that has ended, the window's last outage, and the last absence of each member. The first matters most. */
 function listLastIncidents({ timeline = [], at }: ClusterView): readonly TimelineEntry[] {
   const ended = timeline.filter(({ recap }) => recap !== undefined).sort((a, b) => (b.endedAt ?? 0) - (a.endedAt ?? 0));
-  const outage = ended.find(({ recap }) => recap?.isOutage);
-  const last = ended.find((entry) => !ended.some((other) => isAfterEffect(entry, other)));
+  const isOwn = (entry: TimelineEntry) => !ended.some((other) => isAfterEffect(entry, other));
+  const last = ended.find(isOwn);
   if (last === undefined) return [];
-  if (outage === undefined || at - (outage.endedAt ?? 0) >= lookBackSeconds * 1000) return [last];
-  return [...new Set(at - (last.endedAt ?? 0) < freshMs ? [last, outage] : [outage, last])];
+  const recent = ended.filter(({ endedAt = 0 }) => at - endedAt < lookBackSeconds * 1000);
+  const outage = recent.find(({ recap }) => recap?.isOutage) ?? last;
+  const byMember = Map.groupBy(
+    recent.filter(({ subject }) => subject === 'member'),
+    ({ absences }) => absences?.[0]?.memberId,
+  );
+  const members = [...byMember.values()].flatMap((own) => own.slice(0, 1).filter(isOwn));
+  const main = at - (last.endedAt ?? 0) < freshMs ? [last, outage] : [outage, last];
+  return [...new Set([...main, ...members])].slice(0, maxIncidents);
 }
 
 /** An outage includes the absences around it, and any incident includes shorter alerts at its end. */
 function isAfterEffect(entry: TimelineEntry, other: TimelineEntry): boolean {
   const [{ at, endedAt = at }, { at: from, endedAt: to = from }] = [entry, other];
-  if (entry.recap?.isOutage || at > to + walClockErrorMs || endedAt < to || endedAt > to + afterEffectMs) return false;
+  if (entry.recap?.isOutage || at > to + walClockErrorMs || endedAt < from || endedAt > to + afterEffectMs)
+    return false;
   return other.recap?.isOutage === true || (entry.subject === undefined && endedAt - at < to - from);
 }
 
@@ -35,22 +45,32 @@ function isAfterEffect(entry: TimelineEntry, other: TimelineEntry): boolean {
 export const recapRecentPast = (view: ClusterView, maxSeconds: number): readonly string[] =>
   listLastIncidents(view)
     .filter(({ endedAt = 0 }) => view.at - endedAt < maxSeconds * 1000)
+    .slice(0, 2)
     .map((entry) => toSentence(entry, view));
 
 /** The row that every state has. It starts with the time at which the first of its incidents began. */
 export function describeLastIncident(view: ClusterView): Message | undefined {
-  const [first, second] = listLastIncidents(view);
+  const incidents = listLastIncidents(view);
+  const [first] = incidents;
   if (first === undefined) return undefined;
-  const main = toSentence(first, view);
   const { details, isBound } = first.recap ?? {};
-  const long = `${isBound ? '' : `${formatClock(first.at)} `}${main}`;
-  const own = [...(details ? [`${long}: ${details}`] : []), long, main];
-  const toBrief = (entry: TimelineEntry) =>
-    `${entry.short}, ${entry.recap?.isBound ? 'within' : 'until'} ${formatAge(entry, view)} ago`;
-  const both = second
-    ? [...own.map((form) => `${form}. ${toSentence(second, view)}`), `${toBrief(first)}; ${toBrief(second)}`]
-    : [];
-  const [text = main, ...shorter] = [...both, ...own, toBrief(first)];
+  const [main = '', ...others] = incidents.map((entry) => toSentence(entry, view));
+  const dated = isBound ? main : `${formatClock(first.at)} ${main}`;
+  const own = [...(details ? [`${dated}: ${details}`] : []), dated, main];
+  const briefs = incidents.map(
+    (entry) => `${entry.short}, ${entry.recap?.isBound ? 'within' : 'until'} ${formatAge(entry, view)} ago`,
+  );
+  // An outage must not be dropped for the details of something else.
+  const hasLaterOutage = incidents[1]?.recap?.isOutage === true;
+  const counts = others.map((_, index) => others.length - index);
+  const [text = main, ...shorter] = [
+    ...counts.flatMap((count) =>
+      own.slice(0, details ? 1 : 3).map((form) => [form, ...others.slice(0, count)].join('. ')),
+    ),
+    ...(hasLaterOutage ? [briefs.slice(0, 2).join('; ')] : []),
+    ...own,
+    ...briefs.slice(0, 1),
+  ];
   return { text, shorter };
 }
 

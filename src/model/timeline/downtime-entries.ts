@@ -6,6 +6,7 @@ import { timings } from '../core/timings.ts';
 import type { Moment } from '../history/moment.ts';
 import type { PastSource } from '../history/past/evidence.ts';
 import { getPast, type PastNote } from '../history/past/past.ts';
+import { formatSpanSeconds } from '../history/streak.ts';
 import { lookBackSeconds } from '../sample/past-sample.ts';
 import type { EventEntry } from '../view/finding.ts';
 import { classifyLeaderChange } from '../view/leadership.ts';
@@ -59,7 +60,8 @@ function toEntry(group: DowntimeGroup, moment: Moment, names: Names): TimelineEn
   // etcdoc had seen no member yet, and its first requests can be slow on a busy or booting host.
   const isFirstResponse = outages.length === 1 && outages[0]?.reason === 'no-answer' && at === moment.earlier(0)?.at;
   if (!isFirstResponse || absences.length > 0 || (endedAt ?? Infinity) - at > timings.startSeconds * 1000) return entry;
-  return { ...entry, ...buildLabel('no response to the first requests', []), severity: 'info', recap: undefined };
+  const text = `first response after ${formatSpanSeconds(((endedAt ?? at) - at) / 1000)}`;
+  return { ...entry, ...buildLabel(text, []), severity: 'info', recap: undefined };
 }
 
 const sourceNames: Readonly<Record<PastSource, string>> = { log: 'log', wal: 'WAL', 'start-time': 'uptime' };

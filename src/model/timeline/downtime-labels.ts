@@ -118,7 +118,7 @@ function describeOutages(group: DowntimeGroup, moment: Moment): EntryLabel {
   const extent = byReason.map(([one, same]) => `${outageTitles[one][0]} ${formatExtent(same)}`).join(', and ');
   const members = listMemberFigures(group, moment);
   const forms = members.length === 0 ? [extent] : [`${extent}; ${members.join(', ')}`, extent];
-  const effect = reason === 'nospace' ? ' (alarm NOSPACE)' : '';
+  const effect = reason === 'nospace' ? ', alarm NOSPACE' : '';
   return {
     text: hasStopped ? `${forms[0]}; writes stopped${effect}` : (forms[0] ?? extent),
     shorter: forms,

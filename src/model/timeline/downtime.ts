@@ -59,9 +59,11 @@ export function groupDowntime(facts: DowntimeFacts, voters: number): readonly Do
     if (subject === 'outage')
       return group.outages.some((one) => one.reason !== 'nospace' && isOverlapping(one, election, simultaneousMs));
     // The WAL does not name the former leader.
+    const couldHaveLed = ({ memberId }: MemberAbsence) => memberId === from.value.id || from.value.id === '';
+    const isAlone = (absence: MemberAbsence) =>
+      !outages.some((outage) => isPartOf(absence, outage)) || absence.at <= to.at;
     return group.absences.some(
-      (one) =>
-        (one.memberId === from.value.id || from.value.id === '') && isOverlapping(one, election, electionMarginMs),
+      (one) => couldHaveLed(one) && isAlone(one) && isOverlapping(one, election, electionMarginMs),
     );
   };
   const byGroup = Map.groupBy(facts.elections, (election) => groups.find((group) => explains(group, election)));
@@ -108,5 +110,8 @@ function isEffectOf(absence: MemberAbsence, outage: Outage): boolean {
 function isPartOf(absence: MemberAbsence, outage: Outage): boolean {
   if (outage.reason === 'nospace') return false;
   if (absence.at !== absence.endedAt) return isOverlapping(absence, outage, -1);
-  return absence.at >= outage.at && absence.at <= (outage.endedAt ?? Infinity) + walClockErrorMs;
+  return (
+    absence.at >= outage.at - (outage.isPartial ? simultaneousMs : 0) &&
+    absence.at <= (outage.endedAt ?? Infinity) + walClockErrorMs
+  );
 }

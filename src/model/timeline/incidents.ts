@@ -175,7 +175,7 @@ export function createIncidentTracker(entries: EntryStore, maintenances: Mainten
     },
     findEntry({ alertKey }, { view }) {
       const entry = alertKey === undefined ? undefined : assignments.get(alertKey)?.entry;
-      if (!entry) return alertKey?.startsWith('version-skew ') ? open.get(downtimeTopic) : undefined;
+      if (!entry) return undefined;
       // An alert can resolve after its entry was merged into the previous one.
       return entries.all.has(entry) ? entry : entries.findRecent(entry.topic, view.at, Number.POSITIVE_INFINITY);
     },

@@ -23,14 +23,17 @@ export function deriveLeadership(moment: Moment): Leadership {
   const current = changes.at(-1)?.value;
   const leader = current?.state === 'leader' ? current : undefined;
   const elections = listLeaderChanges(changes);
-  const last = elections.at(-1);
+  const first = listKnownLeaders(changes).find(({ sampleNumber }) => sampleNumber >= 0);
+  const last = elections
+    .slice(-1)
+    .find(({ to }) => to.sampleNumber >= 0 || first === undefined || !hasTermIncreased(to, first));
   const counted = elections.filter(({ to }) => to.at > now - hourMs);
   const past = oldest.sampleNumber === 0 ? getPast(moment) : undefined;
   const knownFrom = Math.min(oldest.at, past?.electionsFrom ?? Infinity);
   return {
     id: leader?.id,
     name: leader?.name,
-    since: leader && (last?.to ?? listKnownLeaders(changes)[0])?.at,
+    since: leader && (last?.to ?? first)?.at,
     changes: counted.length,
     firstChangeAt: counted[0]?.to.at,
     coveredSeconds: Math.max(0, Math.min(hourMs, now - knownFrom) / 1000),
@@ -44,7 +47,8 @@ export function listLeaderChanges(changes: readonly ValueChange<ReportedLeader>[
   const leaders = listKnownLeaders(changes);
   return leaders.slice(1).flatMap((to, index) => {
     const from = leaders[index];
-    if (from === undefined) return [];
+    // If the past ends with another leader than the first sample has, the time of that change is unknown.
+    if (from === undefined || to.sampleNumber === 0) return [];
     const isReelected = hasTermIncreased(from, to) && !hasFormerTerm(leaders[index - 1], from);
     return from.value.id !== to.value.id || isReelected ? [{ from, to }] : [];
   });

@@ -14,6 +14,7 @@ import type { Finding } from '../../model/view/finding.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import { describeWriteTarget } from '../../model/view/writes-view.ts';
 import { getReportWidth } from '../../text/report-width.ts';
+import { measureWidth } from '../../text/width.ts';
 import { formatBytes, formatPerSecond, formatRatio, joinLabels, plural } from '../../util/format.ts';
 import { joinFirstFew } from '../../util/strings.ts';
 import { formatClock, formatRfc3339 } from '../../util/time.ts';
@@ -51,7 +52,7 @@ const maxMembers = 9;
 /** Has the same diagnosis as the screen. */
 export function buildBrief(view: ClusterView, options: ReportOptions): Brief {
   const diagnosis = getDiagnosis(view);
-  const { badge, headline, effect, why, dont, others, notes, goOn } = diagnosis;
+  const { badge, present, effect, why, dont, others, notes, goOn } = diagnosis;
   const advice = numberAdvice(diagnosis);
   const members = pickMembers(view);
   const steps = createStepsBlock(advice);
@@ -61,19 +62,24 @@ export function buildBrief(view: ClusterView, options: ReportOptions): Brief {
   const also = others.map((other) => other.headline);
   const verdict = pickFirstWord(view);
   const state = badge.label === verdict ? '' : `${badge.label}. `;
+  const label = `${verdict}${qualifyVerdict(view, options)}: `;
+  // The last incident stays in the headline only if that fits one line.
+  const hasRecap = present !== undefined && measureWidth(label + state + diagnosis.headline) <= getReportWidth();
+  const headline = hasRecap ? diagnosis.headline : (present ?? diagnosis.headline);
+  const incident = hasRecap ? undefined : describeLastIncident(view);
   const blocks: readonly Block[] = [
     {
       ...createListBlock(
         1,
         [0],
         options.omitHeadline ? [] : [state + (describeMissingRates(view, options) ?? headline)],
-        `${verdict}${qualifyVerdict(view, options)}: `,
+        label,
       ),
       sentences: [headline],
     },
     createListBlock(1, [0.5], [goOn?.text], goOn && `${formatSignal(goOn)}: `),
     createListBlock(1, [1], [effect]),
-    createListBlock(1, [1.1], [describeIncidentBeside(view, diagnosis)], 'Last incident: '),
+    createListBlock(1, [1.1], [incident && `${incident.text}.`], 'Last incident: '),
     createTextBlock(1, 1.2, formatNotConfirmed(view)),
     createListBlock(1, [8], notes),
     createListBlock(2, [2, 7], why, 'why   '),
@@ -195,10 +201,6 @@ function formatMembers(view: ClusterView, members: readonly MemberView[], { quic
   const table = formatMemberTable({ ...view, members }, quick ? statusColumns : undefined);
   return omitted === 0 ? table : `${table}and ${omitted} more\n`;
 }
-
-/** The headline of a healthy cluster has the incident already. */
-const describeIncidentBeside = (view: ClusterView, { hasRecap }: Diagnosis): string | undefined =>
-  hasRecap ? undefined : describeLastIncident(view)?.text;
 
 const maxPastEvents = 3;
 

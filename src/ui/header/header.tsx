@@ -46,6 +46,8 @@ type VerdictLayout = { readonly text: string; readonly corner: readonly Span[] }
 /** During a maintenance each badge is as wide as its longest word, so that nothing moves from step to step. */
 const badgeColumns = { state: 'MAINTENANCE'.length, proceed: 'NOT YET'.length };
 const minColumnsForPadding = 72;
+/** In a narrower terminal, the last incident is shown only if it fits. */
+const minIncidentColumns = 80;
 
 /** Keeps the two badges from reading as one phrase. */
 const question = span(' Go on? ');
@@ -126,25 +128,12 @@ export function drawHeader({ area, verdict, signal, summary, incident }: HeaderP
       '';
     lines.push(row(columns, [question, badge, span(text, 'bold')]));
   }
-  if (summary === undefined) return incident ? [...lines, row(columns, drawIncident(incident, area, columns))] : lines;
+  if (summary === undefined) return [...lines, row(columns, (incident && drawIncident(incident, area, columns)) ?? [])];
   const { tone, counter, counterTone } = summary;
   const available = columns - measureWidth(counter);
   const variants = listForms(summary.message).map((text) => sanitize(text, display));
-  if (incident && area.rows > lines.length + 1) {
-    const count = span(counter, counterTone);
-    const [beside] = variants.filter((text) => measureWidth(text) <= available - 2);
-    if (beside !== undefined)
-      return [
-        ...lines,
-        row(columns, [cell(beside, available, tone), count]),
-        row(columns, drawIncident(incident, area, columns)),
-      ];
-    // A long message takes its whole row, and the counter moves down.
-    const [message = ''] = splitMessage(variants, columns, 0);
-    const past = drawIncident(incident, area, available - 2);
-    const blank = span(' '.repeat(Math.max(0, available - measureSpans(past))));
-    return [...lines, row(columns, [span(message, tone)]), row(columns, [...past, blank, count])];
-  }
+  const withIncident = incident && area.rows > lines.length + 1 && drawWithIncident(summary, variants, incident, area);
+  if (withIncident) return [...lines, ...withIncident];
   const [first = '', second = ''] = splitMessage(variants, available - 2, area.rows > lines.length + 1 ? columns : 0);
   return [
     ...lines,
@@ -153,14 +142,35 @@ export function drawHeader({ area, verdict, signal, summary, incident }: HeaderP
   ];
 }
 
-function drawIncident(forms: readonly string[], { display }: Area, columns: number): readonly Span[] {
+/** A long message takes its whole row, and the counter moves down. Returns undefined if that is not enough. */
+function drawWithIncident(
+  { tone, counter, counterTone }: Summary,
+  variants: readonly string[],
+  incident: readonly string[],
+  area: Area,
+): readonly Line[] | undefined {
+  const { columns } = area;
+  const available = columns - measureWidth(counter);
+  const count = span(counter, counterTone);
+  const beside = variants.find((text) => measureWidth(text) <= available - 2);
+  const past = drawIncident(incident, area, beside === undefined ? available - 2 : columns);
+  if (past === undefined) return undefined;
+  if (beside !== undefined) return [row(columns, [cell(beside, available, tone), count]), row(columns, past)];
+  const [message] = splitMessage(variants, columns, 0);
+  return message ? [row(columns, [span(message, tone)]), row(columns, [...past, span('  '), count])] : undefined;
+}
+
+function drawIncident(
+  forms: readonly string[],
+  { display, columns: all }: Area,
+  columns: number,
+): readonly Span[] | undefined {
   const label = span('past  ', 'dim');
-  const texts = forms.map((form) => sanitize(form, display));
   const available = columns - measureSpans([label]);
-  return [
-    label,
-    cell(texts.find((text) => measureWidth(text) <= available) ?? texts.at(-1) ?? '', available, 'accent'),
-  ];
+  const texts = forms.map((form) => sanitize(form, display));
+  const text =
+    texts.find((form) => measureWidth(form) <= available) ?? (all >= minIncidentColumns ? texts.at(-1) : undefined);
+  return text === undefined ? undefined : [label, cell(text, available, 'accent')];
 }
 
 /**

@@ -66,7 +66,7 @@ describe('a pod that the kubelet keeps stopping', () => {
 
   test('points to the probes if it failed health checks before each stop', async () => {
     const files = toFiles({
-      3: makeStartLines(60) + makeFailedCheckLines(15) + makeStopLine(15),
+      3: makeStartLines(90) + makeFailedCheckLines(45) + makeStopLine(45),
       4: makeStartLines(5),
     });
     const { headline, steps } = await createPodHost(files).poll(makeRunningMember('c', 5));
@@ -76,6 +76,12 @@ describe('a pod that the kubelet keeps stopping', () => {
 
   test.each([
     ['its previous run was long', { 8: makeStartLines(9000) + makeStopLine(15), 9: makeStartLines(5) }, 5],
+    ['it was stopped twice', { 1: makeStartLines(60) + makeStopLine(30), 2: makeStartLines(20) }, 20],
+    [
+      'it was stopped twice after many reboots',
+      { 8: makeStartLines(60) + makeStopLine(30), 9: makeStartLines(20) },
+      20,
+    ],
     ['it has restarted once', { 0: makeStartLines(30) + makeStopLine(15), 1: makeStartLines(5) }, 5],
     ['it has run much longer since', { 3: makeStartLines(125) + makeStopLine(110), 4: makeStartLines(100) }, 100],
   ])('is not reported if %s', async (_, logs, uptime) => {

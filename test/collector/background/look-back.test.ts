@@ -1,5 +1,6 @@
 import { mkdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { encodeHeldLease, encodeNode, type NodeState } from '../../../lab/clients/kubernetes-nodes.ts';
@@ -8,8 +9,10 @@ import { encodeMessage } from '../../../lab/clients/protobuf.ts';
 import { encodeWal, type WalRecordSpec } from '../../../lab/files/write-wal.ts';
 import { parseLogEvents, readLogPast } from '../../../src/collector/background/read-log-past.ts';
 import { readWalPast } from '../../../src/collector/background/read-wal-past.ts';
+import { derivePast } from '../../../src/model/history/past/past.ts';
 import { sumBy } from '../../../src/util/math.ts';
-import { makeTempDirectory } from '../../diagnostics/log-files.ts';
+import { diagnoseLogs, makeTempDirectory } from '../../diagnostics/log-files.ts';
+import { simulateSamples } from '../../model/causes/views.ts';
 
 const signal = new AbortController().signal;
 
@@ -41,6 +44,68 @@ describe('the log', () => {
     await fc.assert(property, { numRuns: 10 });
   });
 
+  describe('of a kubelet', () => {
+    /** The files are given oldest first, and the compressed ones were written last. */
+    function readPod(files: Readonly<Record<string, string>>) {
+      const directory = makeTempDirectory({});
+      for (const [index, [name, text]] of Object.entries(files).entries()) {
+        const isPacked = name.endsWith('.gz');
+        writeFileSync(join(directory, name), isPacked && text !== '' ? gzipSync(text) : text || 'damaged');
+        utimesSync(join(directory, name), now / 1000, now / 1000 - (isPacked ? 5 : 100 - index * 10));
+      }
+      const location = { root: '/', clientPorts: [], logs: [{ files: join(directory, '*.log*') }] };
+      return readLogPast({ location, memberId: 'abc' }, now, { budgetMs: Infinity, signal });
+    }
+    const first = toLine(400, 'starting an etcd server') + toElection(399);
+
+    test.each([
+      ['is read through its compressed files', first, [600, 400, 399, 200, 100]],
+      ['ends at a damaged file', '', [200, 100]],
+      ['ends at the oldest file of a container whose start is gone', toElection(399), [399, 200, 100]],
+    ])('%s', async (_, packed, ages) => {
+      const { from, events } = await readPod({
+        '0.log': toElection(600),
+        '1.log.20270101-100000.gz': packed,
+        '1.log.20270101-100500': toElection(200),
+        '1.log': toElection(100),
+      });
+      expect(events.map(({ at }) => (now - at) / 1000)).toEqual(ages);
+      expect((now - from) / 1000).toBe(ages[0]);
+    });
+  });
+
+  test('has the time of its last info line', async () => {
+    const warning = toLine(20, 'slow fdatasync', { level: 'warn', took: '2s' });
+    expect((await read(toElection(50) + warning)).infoAt).toBe(now - 50_000);
+    expect((await read(warning)).infoAt).toBe(0);
+  });
+
+  test('gives an outage the length that diagnose logs gives it', async () => {
+    const peers = ['def', 'fed'];
+    const campaign = (age: number) => [
+      toLine(age, 'abc is starting a new election at term 4'),
+      ...peers.map((id) => toLine(age, `abc [logterm: 4, index: 9] sent MsgPreVote request to ${id} at term 4`)),
+    ];
+    const text = [
+      toLine(300, 'raft.node: abc elected leader def at term 4'),
+      ...peers.map((id) => toLine(100, 'peer became inactive', { level: 'warn', 'peer-id': id, error: 'EOF' })),
+      toLine(92, 'raft.node: abc lost leader def at term 4'),
+      ...[92, 84, 76, 68].flatMap(campaign),
+      ...peers.map((id) => toLine(63, 'peer became active', { 'peer-id': id })),
+      toLine(60, 'abc became leader at term 5'),
+      toLine(60, 'raft.node: abc elected leader abc at term 5'),
+    ].join('');
+    const [sample = expect.fail()] = simulateSamples(0, () => ({}));
+    const members = sample.members.map((member, index) => ({ ...member, id: ['abc', ...peers][index] ?? '' }));
+    const { outages } = derivePast(
+      { memberId: 'abc', log: await read(text) },
+      { ...sample, members },
+      { sampleNumber: 0, at: now, mono: 0 },
+    );
+    expect(outages).toMatchObject([{ reason: 'quorum-lost', from: now - 100_000, to: now - 60_000, isPartial: false }]);
+    expect((await diagnoseLogs(text)).summary).toMatch(/no quorum for 40s from/);
+  });
+
   test('reaches only as far as its budget allows', async () => {
     const lines = Array.from({ length: 800 }, (_, index) => toLine(800 - index, 'apply', { key: 'x'.repeat(3000) }));
     const { from, events } = await read(toElection(850) + lines.join('') + toElection(0), 0);
@@ -60,7 +125,15 @@ describe('the log', () => {
 
   const peer = { 'peer-id': 'def' };
   test.each([
-    ['abc became candidate at term 7', {}, [{ kind: 'vote', term: 7 }]],
+    [
+      'abc became candidate at term 7',
+      {},
+      [
+        { kind: 'pre-vote', term: 6 },
+        { kind: 'vote', term: 7 },
+      ],
+    ],
+    ['abc [term 6] received MsgTimeoutNow from def and starts an election', {}, [{ kind: 'transfer', term: 6 }]],
     ['abc became follower at term 7', {}, []],
     [
       'raft.node: abc changed leader from def to fed at term 7',
@@ -149,7 +222,7 @@ describe('the log', () => {
     ];
     expect((await read(lines.join(''))).events.slice(1)).toEqual([
       { kind: 'probe-failed', memberId: 'def', at: now - 38_000 },
-      { kind: 'pre-vote', at: now - 35_000 },
+      { kind: 'pre-vote', term: 2, at: now - 35_000 },
     ]);
   });
 
@@ -219,7 +292,7 @@ describe('the WAL', () => {
   type Entry = Buffer | typeof addMember | 'election' | 'hole';
   async function read(
     entries: readonly Entry[],
-    { lastIndex = Infinity, skipNodes = false, term = 2, writtenAt = until } = {},
+    { lastIndex = Infinity, skipNodes = false, term = 2, writtenAt = until, damage = (_: Buffer) => {} } = {},
   ) {
     const walDir = join(makeTempDirectory({}), 'wal');
     mkdirSync(walDir);
@@ -230,7 +303,9 @@ describe('the WAL', () => {
       return { entry: index, term, ...(Buffer.isBuffer(entry) ? { data: entry } : typeof entry === 'object' && entry) };
     });
     const file = join(walDir, '0000000000000000-0000000000000001.wal');
-    writeFileSync(file, encodeWal([...records, { committed: index, term: term + 1 }]).bytes);
+    const bytes = Buffer.from(encodeWal([...records, { committed: index, term: term + 1 }]).bytes);
+    damage(bytes);
+    writeFileSync(file, bytes);
     utimesSync(file, writtenAt / 1000, writtenAt / 1000);
     const { wal, ...problem } = await readWalPast({ dataDir: '', walDir }, { until, lastIndex, skipNodes, signal });
     if (wal === undefined) throw Object.assign(new Error(problem.walProblem), problem);
@@ -250,6 +325,78 @@ describe('the WAL', () => {
     expect(past.ticks[0]?.[0]).toBeGreaterThanOrEqual(until - 900_000);
     expect(past.ticks[0]?.[0]).toBeLessThan(until - 860_000);
     expect(JSON.stringify(past)).not.toContain('hunter2');
+  });
+
+  test('has no election or start that a flipped bit could fake', async () => {
+    const entries = [...listPuts(20, 10), 'election', announce('abc'), ...listPuts(10, 0)] as const;
+    const property = fc.asyncProperty(fc.nat(), fc.nat(7), async (position, bit) => {
+      const damage = (bytes: Buffer) => {
+        const offset = position % bytes.length;
+        bytes.writeUInt8(bytes.readUInt8(offset) ^ (1 << bit), offset);
+      };
+      const { events } = await read(entries, { damage }).catch(() => ({ events: [] }));
+      const claims = events.flatMap(({ kind, term, memberId }) =>
+        kind === 'hole' ? [] : `${kind} ${term ?? memberId}`,
+      );
+      expect(['election 3', 'restart abc']).toEqual(expect.arrayContaining(claims));
+    });
+    await fc.assert(property, { numRuns: 150 });
+  });
+
+  const alarm = (action: 1 | 2, member: number) =>
+    Buffer.from(
+      encodeMessage([
+        [
+          10,
+          encodeMessage([
+            [1, action],
+            [2, member],
+            [3, 1],
+          ]),
+        ],
+      ]),
+    );
+  const alarms = [alarm(1, 7), alarm(1, 8), alarm(1, 7)];
+
+  test('has a full database from the first alarm until the last is disarmed', async () => {
+    const entries = [
+      ...listPuts(120, 40),
+      ...alarms,
+      ...listPuts(40, 30),
+      alarm(2, 7),
+      ...listPuts(30, 20),
+      alarm(2, 8),
+      ...listPuts(20, 0),
+    ];
+    expect(await listEvents(entries)).toEqual(['nospace-raised 41', 'nospace-disarmed 21']);
+  });
+
+  test('has a bound for an alarm if it has no timestamps', async () => {
+    await expect(read([alarm(1, 7), alarm(2, 7)])).rejects.toMatchObject({ fullAfter: expect.closeTo(Date.now(), -5) });
+    await expect(read(alarms)).rejects.toMatchObject({ fullAfter: undefined });
+  });
+
+  test('has a reboot for a new boot ID', async () => {
+    const boot = (bootId: string) => putValue('minions/cp-2', encodeNode('cp-2', 'ready', { bootId }));
+    expect(await listEvents([...listPuts(60, 40), boot('1'), boot('1'), ...listPuts(40, 0), boot('2')])).toEqual([
+      'reboot 1',
+    ]);
+  });
+
+  test.each([
+    ['ahead', (age: number) => (age === 100 ? [20] : []), ['undated 100', 'undated 20']],
+    ['behind', (age: number) => [age + 30], []],
+  ])('takes no pause from a host whose clock is %s', async (_, listAges, expected) => {
+    const renew = (name: string, age: number) => {
+      const managers = [{ name, seconds: until / 1000 - age }];
+      return putValue(`leases/kube-system/${name}`, encodeProtobufObject({ kind: 'Lease', name, managers, data: {} }));
+    };
+    const ages = Array.from({ length: 120 }, (_, index) => 120 - index);
+    const entries = ages.flatMap((age) => [
+      renew('right', age),
+      ...listAges(age).map((other) => renew('wrong', other)),
+    ]);
+    expect(await listEvents(entries)).toEqual(expected);
   });
 
   test('ends with the entry of the first sample', async () => {

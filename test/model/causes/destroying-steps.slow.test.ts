@@ -23,6 +23,8 @@ const modules = [
   'inspect/model',
   'model/metrics/registry',
   'model/commands',
+  'logs',
+  'collector/background',
   'diagnostics',
   'collector/local-node',
 ];

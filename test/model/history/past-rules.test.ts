@@ -73,21 +73,62 @@ test.each<[string, PastSample, string[]]>([
   ],
   ['the leader of term 2', logged([99, 'vote', undefined, 2], [99, 'leader', a, 2]), []],
   ['a leader that wins again', logged([200, 'leader', a, term - 1], [100, 'leader', a, term]), ['election 100.0 a>a']],
-  ['a handover', logged(...handover), ['election 99.9 b>a isTransfer']],
+  ['a handover', logged(...handover), ['election 99.9 b>a transfer']],
   [
     'a quick election after a lost peer',
-    logged([101, 'peer-closed', b], [100.5, 'peer-back', b], ...handover),
-    ['election 99.9 b>a'],
+    logged([101, 'peer-closed', b], ...handover),
+    ['election 99.9 b>a', 'b went-away 101.0'],
   ],
   [
     'a pause that ends with an election',
     written([110, 100], election(110)),
-    ['election 100.0 ?>?', 'outage 109.0..100.0 election'],
+    ['election 100.0 ?>?', 'outage 109.0..100.0 election isPartial'],
   ],
   [
     'a pause that ends with a handover',
     { ...logged(...handover), ...written([110, 100], election(110)) },
-    ['election 99.9 b>a isTransfer'],
+    ['election 99.9 b>a transfer'],
+  ],
+  [
+    'an election after a pre-vote',
+    logged([100, 'pre-vote', undefined, term - 1], ...handover),
+    ['election 99.9 b>a failover'],
+  ],
+  [
+    'a campaign on request',
+    logged([100, 'transfer', undefined, term - 1], [100, 'pre-vote', undefined, term - 1], ...handover),
+    ['election 99.9 b>a transfer'],
+  ],
+  [
+    'an alarm that only the WAL has',
+    written([0, 0], { kind: 'nospace-raised', age: 100 }, { kind: 'nospace-disarmed', age: 50 }),
+    ['outage 100.0..49.0 nospace'],
+  ],
+  [
+    'a pause of the WAL that begins long before the logged loss of quorum',
+    {
+      ...written([190, 100], election(190)),
+      ...logged(
+        [111, 'peer-closed', a],
+        [111, 'peer-closed', b],
+        [106, 'leader-lost', b, term - 1],
+        [101, 'peer-back', a],
+        [101, 'peer-back', b],
+        [100, 'vote', undefined, term],
+        [100, 'leader', a, term],
+      ),
+    },
+    [
+      'a silent 111.0..101.0 same-process',
+      'b silent 111.0..101.0 same-process wasLeader',
+      'election 100.0 b>a failover',
+      'outage 111.0..100.0 quorum-lost',
+    ],
+  ],
+  [
+    'a lost peer in a log of warnings',
+    { ...logged(), log: { from: ago(900), infoAt: 0, events: [{ kind: 'peer-closed', at: ago(30), memberId: a }] } },
+    [],
   ],
   ['a pause long after an election', written([110, 100], election(300)), ['election 299.0 ?>?']],
   ['a pause of three seconds', written([103, 100], election(103)), ['election 100.0 ?>?']],
@@ -132,4 +173,24 @@ test.each([
   const node = { name: 'a', cordoned: true, cordonedAt: ago(age) };
   const { past } = derive(logged([100, 'peer-closed', a], [50, 'peer-back', a]), { node });
   expect(past.episodes.get(a ?? '')).toMatchObject([{ wasPlanned }]);
+});
+
+test('a log proves that no election is missing only if it has info lines and the current term', () => {
+  const measureReach = (facts: PastSample, infoAt: number, currentTerm: number) => {
+    const [first = expect.fail()] = simulateSamples(0, () => ({ a: { page: false }, b: { page: false } }));
+    const end = { sampleNumber: 0, at: first.at, mono: first.mono, term: BigInt(currentTerm) };
+    return (
+      (ago(0) - derivePast({ ...facts, log: facts.log && { ...facts.log, infoAt } }, first, end).electionsFrom) / 1000
+    );
+  };
+  expect(measureReach(logged(...handover), ago(10), term)).toBe(900);
+  expect(measureReach(logged(...handover), ago(10), term + 1)).toBe(0);
+  expect(measureReach(logged(), 0, term)).toBe(0);
+});
+
+test('without pre-vote, a vote alone does not prove a transfer', () => {
+  const [{ status } = expect.fail()] = simulateSamples(0, () => ({}))[0]?.members ?? [];
+  expect(derive(logged(...handover), { status: status && { ...status, version: '3.4.23' } }).lines).toEqual([
+    'election 99.9 b>a',
+  ]);
 });

@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { replayOpening } from '../../../lab/oracle/late-opening.ts';
 import { makePage, makeWrites, type Page } from '../../../lab/samples/samples.ts';
 import { createNotifier } from '../../../src/model/alerts/notifier.ts';
+import { assessDrain } from '../../../src/model/maintenance/can-drain.ts';
 import { createMonitor, screenOptions } from '../../../src/model/monitor.ts';
 import type { PastSample } from '../../../src/model/sample/past-sample.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
@@ -10,8 +11,10 @@ import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
 import { assessCluster } from '../../../src/model/summary/verdict.ts';
 import { createPeriod } from '../../../src/model/timeline/period/period.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
+import { buildBrief } from '../../../src/report/check/brief.ts';
 import { summarizePeriod } from '../../../src/report/period/summary.ts';
-import { type MemberPlans, simulateSamples } from '../causes/views.ts';
+import { renderPlainScreen } from '../../ui/render.ts';
+import { type MemberPlans, makeView, simulateSamples } from '../causes/views.ts';
 import { a, ago, b, c, logged, term, written } from './past-facts.ts';
 
 /** The facts arrive with the second sample. */
@@ -58,7 +61,8 @@ describe('an outage that is over', () => {
     const { line, entries, view } = open(quorumLoss, restarted);
     expect(line).toBe('HEALTHY 3/3 members up. Quorum was lost for 38s, until 2m ago.');
     expect(entries).toEqual([
-      'a and b down 36s (log of c)',
+      'b restarted: down 36s, no writes for 36s (log of c)',
+      'a restarted: down 36s, no writes for 36s (log of c)',
       'quorum lost for 38s; a and b down 36s; writes stopped (log of c)',
     ]);
     expect(view.leader).toMatchObject({ changes: 1, coveredSeconds: 904 });
@@ -142,8 +146,9 @@ describe('an outage that is over', () => {
       b: { page: false },
     }));
     expect(entries).toEqual([
-      'a and b restarted (WAL of c)',
-      'quorum lost for 37s; a and b restarted; writes stopped (WAL of c)',
+      'b restarted (WAL of c)',
+      'a restarted (WAL of c)',
+      'quorum lost for at least 37s; a and b restarted; writes stopped (WAL of c)',
     ]);
   });
 
@@ -155,11 +160,34 @@ describe('an outage that is over', () => {
 
   test('names the voters that did not respond, although the log has no line about them', () => {
     const { entries } = open({ ...written([156, 122], { kind: 'election', term, age: 156 }), ...withoutLeader });
-    expect(entries).toContain('quorum lost for 33s; no response from a and b; writes stopped (log of c)');
+    expect(entries).toContain('quorum lost for at least 33s; no response from a and b; writes stopped (log of c)');
   });
 
   test('is not claimed from a vote alone, because the request can have been delayed', () => {
-    expect(open(withoutLeader).entries).toEqual(['c was without a leader: lasted 33s; leader moved to a (log of c)']);
+    expect(open(withoutLeader).entries).toEqual([
+      'b lost leadership: a became leader (log of c)',
+      'c was without a leader: lasted at least 33s (log of c)',
+    ]);
+  });
+
+  test('is not lost if the first poll is followed by a long pause', () => {
+    const samples = addPast(simulateSamples(24, restarted).toSpliced(1, 9), quorumLoss);
+    expect(getDiagnosis(makeView(samples)).headline).toContain('Quorum was lost for 38s');
+  });
+
+  test('has its row, and its line in check, beside a warning', () => {
+    const full = { status: { dbSizeBytes: 1.8e9, dbInUseBytes: 1.8e9 } };
+    const plans: MemberPlans = (seconds) => ({ ...restarted(seconds), c: full });
+    const view = makeView(addPast(simulateSamples(4, plans), quorumLoss));
+    const row = '13:57:20 Quorum was lost for 38s, until 2m ago: a and b down 36s';
+    expect(getDiagnosis(view).badge.label).not.toBe('HEALTHY');
+    expect(renderPlainScreen(view, { columns: 80, rows: 12 }).split('\n')[2]).toContain('Quorum was lost for 38s');
+    expect(buildBrief(view, { failOn: 'critical' }).text.split('\n\n')[0]).toContain(`Last incident: ${row}`);
+  });
+
+  test('is marked on the time axis', () => {
+    const { view } = open(quorumLoss, restarted);
+    expect(renderPlainScreen(view, { columns: 120, rows: 40 })).toMatch(/no writes =+|=+ no writes/);
   });
 
   test('moves with the clock if that is set', () => {
@@ -181,7 +209,7 @@ describe('without a log or a WAL', () => {
 
   test('members that started with data have restarted', () => {
     const { line, view } = open({}, start(totals(300)));
-    expect(line).toBe('HEALTHY 3/3 members up. b and c restarted 1m ago.');
+    expect(line).toBe('HEALTHY 3/3 members up. b restarted 1m ago. c restarted 1m ago.');
     expect(view.findings.filter(({ check }) => check === 'member-restarted')).toHaveLength(2);
   });
 
@@ -205,6 +233,11 @@ describe('without a log or a WAL', () => {
 });
 
 describe('nothing is invented', () => {
+  test('for an election that no source dates', () => {
+    const { view } = open(written([0, 0], { kind: 'election', term: term - 1, age: 300 }));
+    expect(view.leader).toMatchObject({ changes: 1, since: ago(0) });
+  });
+
   test('for a pause of the writers', () => {
     expect(open(written([400, 100])).entries).toEqual([]);
   });
@@ -283,7 +316,7 @@ test('a planned reboot is only an event', () => {
   const { line, entries, view } = open(past, (seconds) => ({ b: startedAgo(151)(seconds) }));
   expect(listPastTroubles(view)).toEqual([]);
   expect(line).toBe('HEALTHY 3/3 members up. Tolerates 1 failure.');
-  expect(entries).toEqual(['b restarted while cordoned: down 50s (log of c)']);
+  expect(entries).toEqual(['b restarted during its maintenance: down 50s (log of c)']);
 });
 
 test('a crash loop warns as if it had been watched', () => {
@@ -297,6 +330,34 @@ test('frequent elections warn as if they had been watched', () => {
   const elections = [70, 50, 30, 10].map((age, index) => ({ kind: 'election', term: term - 3 + index, age }) as const);
   const { view } = open(written([0, 0], ...elections));
   expect(view.findings).toContainEqual(expect.objectContaining({ check: 'leader-changes', severity: 'warning' }));
+});
+
+test.each([
+  ['transfers', ['transfer'], [], []],
+  ['of an unknown kind', [], ['leader-changes'], []],
+  ['failovers', ['pre-vote'], ['leader-changes'], ['leader-changes']],
+] as const)('four elections that were %s', (_, signs, refusals, unignored) => {
+  const events = [70, 50, 30, 10].flatMap(
+    (age, index): Parameters<typeof logged> => [
+      ...signs.map((sign) => [age, sign, undefined, term - 4 + index] as const),
+      [age, 'leader-lost', index % 2 ? b : a, term - 3 + index],
+      [age, 'leader', index % 2 ? a : b, term - 3 + index],
+    ],
+  );
+  const { view } = open(logged(...events));
+  const listRefusals = (ignoredReasons: 'leader-changes'[]) =>
+    assessDrain({ ...view, ignoredReasons }, view.members[2] ?? expect.fail()).blockers.flatMap(({ id }) =>
+      id === 'leader-changes' ? id : [],
+    );
+  expect(view.leader.changes).toBe(4);
+  expect(view.findings.flatMap(({ check }) => (check === 'leader-changes' ? check : []))).toEqual(refusals);
+  expect([listRefusals([]), listRefusals(['leader-changes'])]).toEqual([refusals, unignored]);
+});
+
+test('an alarm in a WAL without timestamps is dated by a bound', () => {
+  expect(open({ memberId: c, fullAfter: ago(130) }).line).toBe(
+    'HEALTHY 3/3 members up. The database was full less than 3m ago.',
+  );
 });
 
 test('the WAL fills the write chart and the writers, and no latency', () => {
@@ -317,9 +378,11 @@ test.each(
     variant,
   );
   expect(getDiagnosis(view).headline).toMatch(
-    /^3\/3 members up\. Quorum was lost for (3[5-9]|4[0-2])s, until 2m ago\.$/,
+    /^3\/3 members up\. Quorum was lost for at least (3[5-9]|4[0-2])s, until 2m ago\.$/,
   );
   expect(view.timeline?.filter(({ severity }) => severity !== 'info').map(({ text }) => text)).toEqual([
-    expect.stringContaining('; cp-2 and cp-3 restarted; writes stopped'),
+    expect.stringMatching(/^cp-3 rebooted/),
+    expect.stringMatching(/^cp-2 rebooted/),
+    expect.stringContaining('; cp-2 and cp-3 rebooted; writes stopped'),
   ]);
 });

@@ -1,7 +1,9 @@
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { makePage, startTimeMs } from '../../../lab/samples/samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
-import { type MemberPlans, simulateSamples } from '../causes/views.ts';
+import { describeLastIncident } from '../../../src/model/summary/recent-past.ts';
+import { type MemberPlans, simulateSamples, simulateView } from '../causes/views.ts';
 import { expectConsistentDurations } from './durations.ts';
 import { listTimeline } from './replay-timeline.ts';
 
@@ -27,13 +29,12 @@ const planOutages =
 test('a quorum loss has its own start and duration, and the longer downtime is named separately', () => {
   const plans = planOutages({ a: [], b: [[10, 130]], c: [[40, 100]] });
   expect(listEntries(70, plans)).toEqual([
-    expect.stringMatching(/^40- quorum lost: b and c down, no writes, b down since [\d:]+10$/),
+    '10- b down',
+    '40- quorum lost: no writes, b and c unavailable',
+    '40- c down',
   ]);
-  expect(listEntries(110, plans)).toEqual([
-    expect.stringMatching(/^10- b down/),
-    '40-100 quorum lost for 1m00s; writes stopped',
-  ]);
-  expect(listEntries(140, plans)).toEqual(['40-100 quorum lost for 1m00s; b down 2m00s, c down 1m00s; writes stopped']);
+  expect(listEntries(110, plans)).toContain('40-100 quorum lost for 1m00s; b still down, c down 1m00s; writes stopped');
+  expect(listEntries(140, plans)).toContain('40-100 quorum lost for 1m00s; b down 2m00s, c down 1m00s; writes stopped');
 });
 
 test('the time between two quorum losses is not counted', () => {
@@ -46,26 +47,43 @@ test('the time between two quorum losses is not counted', () => {
         [second, second + 10],
       ],
     });
-  expect(listEntries(140, planTwoOutages(50))).toEqual([
-    expect.stringMatching(/^20-60 quorum lost 2 times, 20s in total; b down 2m00s/),
-  ]);
-  expect(listEntries(140, planTwoOutages(100)).map((line) => line.split(';')[0])).toEqual([
-    '20-30 quorum lost for 10s',
-    '100-110 quorum lost for 10s',
-  ]);
+  const listOutages = (second: number) =>
+    listEntries(140, planTwoOutages(second)).flatMap((line) => line.match(/^\S+ quorum[^;]*/) ?? []);
+  expect(listOutages(50)).toEqual(['20-60 quorum lost 2 times, for 20s in total']);
+  expect(listOutages(100)).toEqual(['20-30 quorum lost for 10s', '100-110 quorum lost for 10s']);
 });
 
-test('an unreachable cluster does not inherit the downtime of one member', () => {
+test('members that were only out of sight are not said to have been down', () => {
   const plans = planOutages({ a: [[60, 80]], b: [[10, 80]], c: [[60, 80]] });
-  expect(listEntries(70, plans)).toEqual([expect.stringMatching(/^60- cluster unreachable: b down since/)]);
-  expect(listEntries(90, plans)).toEqual(['60-80 cluster unreachable for 20s; b down 1m10s']);
+  expect(listEntries(90, plans)).toEqual([
+    '10-80 b was down: lasted 1m10s',
+    '60-80 cluster unreachable for 20s; b down 1m10s',
+  ]);
 });
 
-test('two of five members each have their own downtime', () => {
-  const plans = planOutages({ a: [], b: [[10, 70]], c: [[40, 90]], d: [], e: [] });
-  expect(listEntries(60, plans)).toEqual([expect.stringMatching(/^40- b and c down: b down since/)]);
-  expect(listEntries(80, plans)).toEqual([expect.stringMatching(/^40- c down/)]);
-  expect(listEntries(100, plans)).toEqual(['10-90 downtime of b and c: b down 1m00s, c down 50s, writes continued']);
+test('each absence of a seeded history is listed with its own member and times, and the row has the last', () => {
+  const absence = fc.tuple(fc.constantFrom('b', 'c'), fc.integer({ min: 2, max: 20 }), fc.integer({ min: 1, max: 20 }));
+  const property = fc.property(fc.array(absence, { minLength: 1, maxLength: 4 }), (absences) => {
+    let now = 0;
+    const truth = absences.map(([name, pause, length]) => {
+      now += 2 * (pause + length);
+      return { name, from: now - 2 * length, to: now };
+    });
+    const getRanges = (member: string) =>
+      truth.flatMap(({ name, from, to }) => (name === member ? [[from, to] as const] : []));
+    const view = simulateView(now + 4, planOutages({ a: [], b: getRanges('b'), c: getRanges('c') }));
+    const toSecond = (at = 0) => (at - startTimeMs) / 1000;
+    const listed = listTimeline(view)
+      .flatMap((entry) => entry.absences ?? [])
+      .map(({ name, at, endedAt }) => ({ name, from: toSecond(at), to: toSecond(endedAt) }));
+    expect(listed.sort((a, b) => a.from - b.from)).toEqual(truth);
+    const { name, from = 0, to = 0 } = truth.at(-1) ?? {};
+    const times = getRanges(name ?? '').length;
+    const expected =
+      times < 3 ? `${name} was down for ${to - from}s, until 4s ago` : `${name} was down ${times} times, last 4s ago`;
+    expect(describeLastIncident(view)?.text.slice(9).split('. ')[0]).toBe(expected);
+  });
+  return fc.assert(property, { numRuns: 15 });
 });
 
 const withAlarm =

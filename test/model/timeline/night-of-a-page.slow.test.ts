@@ -44,7 +44,7 @@ test('hosts without power were down for longer than their reset connections show
   const seconds = Array.from(outage?.text.matchAll(/down at least (\d+)s/g) ?? [], ([, value]) => Number(value));
   expect(seconds).not.toEqual([]);
   for (const value of seconds) expect(value).toSatisfy((one: number) => one > 10 && one < 50);
-  expect(summary).toMatch(/^Before the first sample, quorum was lost for \d\ds/);
+  expect(summary).toMatch(/^Before the first sample, quorum was lost for at least \d\ds/);
 });
 
 test('a member that answers only with its metrics is named, and its clients count as affected', async () => {

@@ -117,13 +117,14 @@ describe('node maintenance', () => {
   test('that loses quorum does not claim that writes continued', () => {
     expect(simulateLines(90, { cordoned: [10, 80], down: [20, 70], otherDown: [30, 50] })).toEqual([
       'critical: b rebooted with an alert: down 50s, no writes for 20s',
-      'critical: quorum lost for 20s; c down 20s; writes stopped',
+      'critical: quorum lost for 20s; b rebooted (down 50s), c down 20s; writes stopped',
+      'critical: c was down: lasted 20s, no writes for 20s',
     ]);
   });
 
   test('of an already failed member is not a planned reboot', () => {
     expect(simulateLines(90, { cordoned: [40, 80], down: [10, 70] })).toEqual([
-      'critical: b restarted: down 1m00s, writes continued',
+      'critical: b rebooted: down 1m00s, writes continued',
       'info: b cordoned: it had already failed, uncordoned',
     ]);
   });

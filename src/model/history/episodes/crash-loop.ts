@@ -83,9 +83,11 @@ function isLoggedLoop(
   const ofPod = startedAt === undefined ? containerRestarts + 1 : containerRestarts;
   const [only] = runs;
   if (ofPod < 2 || only === undefined) return false;
-  // The count includes every reboot, so only the backoff shows that a stop by a signal was more than the second.
-  if (runs.every(({ kind }) => kind === 'stopped'))
-    return isCrashLoop(runs) || (ofPod >= crashLoopExits && hasLongBackoff(runs, startedAt ?? now));
+  // The count includes every reboot, so two stops by a signal need another sign that there were more.
+  if (runs.every(({ kind }) => kind === 'stopped')) {
+    const isRapid = runs.every((run) => weighExit(run) === 1);
+    return isCrashLoop(runs) || (ofPod >= crashLoopExits && (isRapid || hasLongBackoff(runs, startedAt ?? now)));
+  }
   if (runs.length > 1) return true;
   // The kubelet soon deletes all but the last log. The count includes every reboot, so it proves nothing by itself.
   const wasRestart = only.endedAt - (only.seconds ?? 0) * 1000 > bootedAt + timings.bootSeconds * 1000;

@@ -111,7 +111,12 @@ export function listOwnAbsences(logged: readonly LogEvent[], cutOff: readonly Ab
 export function toOwnAbsence(span: LeaderlessSpan, kind: AbsenceKind, losses: readonly WallSpan[]): Absence {
   const earliest = span.from - timings.failoverSeconds * 1000;
   const onsets = losses.filter((loss) => loss.from >= earliest && measureOverlapMs(loss, span) > 0);
-  return { kind, from: Math.min(span.from, ...onsets.map(({ from }) => from)), to: span.to };
+  return {
+    kind,
+    from: Math.min(span.from, ...onsets.map(({ from }) => from)),
+    to: span.to,
+    isPartial: onsets.length === 0,
+  };
 }
 
 /**

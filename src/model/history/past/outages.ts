@@ -51,7 +51,10 @@ const failoverMs = timings.failoverSeconds * 1000;
 /** A shorter pause is a normal election. */
 const minOutageMs = 2000;
 
-/** A gap in the WAL counts only together with a failure, because its writers could have stopped on their own. */
+/**
+ * A gap in the WAL counts only together with a failure, because its writers could have stopped on their own. It is a
+ * lower bound, because a leader without quorum still appends entries until it steps down.
+ */
 export function listPastOutages(evidence: OutageEvidence): readonly PastOutage[] {
   const { clock, leaderless } = evidence;
   const gaps = (clock?.gaps ?? []).filter(({ to }) => to < evidence.span.to);
@@ -80,7 +83,7 @@ function toLoggedOutage(
   if (gap !== undefined && (span.followsStart || !isLoss)) {
     const ledAt = logged.findLast(({ kind, at }) => kind === 'leader' && at < span.from)?.at ?? -Infinity;
     const earliest = span.followsStart ? ledAt : span.from - failoverMs;
-    start = { from: Math.max(earliest, Math.min(start.from, gap.from)), isPartial: isLoss };
+    start = { from: Math.max(earliest, Math.min(start.from, gap.from)), isPartial: true };
   }
   if (span.to - start.from < minOutageMs) return undefined;
   return { ...start, to: span.to, reason: isLoss ? 'quorum-lost' : 'election', source: 'log' };
@@ -124,27 +127,35 @@ function explainGap(gap: WallSpan, { elections, absences }: OutageEvidence): Pas
   const election = elections.find(({ walAt }) => walAt === gap.to);
   if (election === undefined || election.kind === 'transfer') return undefined;
   if (haveMostRestarted({ ...gap, to: gap.to + walClockErrorMs }, absences))
-    // A leader without quorum still appends entries until it steps down.
     return { ...gap, reason: 'quorum-lost', isPartial: true, source: 'wal' };
   const isSoleVoter = absences.length === 1;
   return isSoleVoter || gap.to - gap.from <= maxFailoverGapMs
-    ? { ...gap, reason: 'election', source: 'wal' }
+    ? { ...gap, reason: 'election', isPartial: true, source: 'wal' }
     : undefined;
 }
 
-/** The log has the exact times, but only before etcd 3.6. Each member's alarm is disarmed together with the others. */
-function listAlarms({ logged, facts, clock }: PastEvidence): readonly PastOutage[] {
-  const isAlarm = ({ kind }: { readonly kind: string }) => kind.startsWith('nospace-');
-  const source = logged.some(isAlarm) ? 'log' : 'wal';
-  const written = (facts.wal?.events ?? []).filter(isAlarm).map((event) => ({ ...event, at: clock?.dateEvent(event) }));
+/** The log has the exact times, but only before etcd 3.6. */
+function listAlarms(evidence: PastEvidence): readonly PastOutage[] {
   const outages: PastOutage[] = [];
   let from: number | undefined;
-  for (const { kind, at } of source === 'log' ? logged.filter(isAlarm) : written) {
+  for (const { kind, at } of evidence.logged) {
     if (kind === 'nospace-raised') from ??= at;
-    else {
-      if (from !== undefined && at !== undefined) outages.push({ from, to: at, reason: 'nospace', source });
-      from = undefined;
-    }
+    // Each member raises an alarm of its own, and all are disarmed together.
+    if (kind !== 'nospace-disarmed' || from === undefined) continue;
+    outages.push({ from, to: at, reason: 'nospace', source: 'log' });
+    from = undefined;
   }
-  return outages;
+  return outages.length > 0 ? outages : listWrittenAlarms(evidence);
+}
+
+/** Rejected writes do not reach the WAL, so an alarm begins with the last tick before it and ends with the next one. */
+function listWrittenAlarms({ facts: { wal }, clock }: PastEvidence): readonly PastOutage[] {
+  const alarms = wal?.events.filter(({ kind }) => kind.startsWith('nospace-')) ?? [];
+  return alarms.flatMap((event, index): PastOutage | [] => {
+    const to = event.kind === 'nospace-disarmed' ? clock?.dateEvent(event) : undefined;
+    const raised = alarms[index - 1];
+    const from = raised?.at ?? wal?.ticks[0]?.[0];
+    if (from === undefined || to === undefined) return [];
+    return { from, to, reason: 'nospace', isPartial: raised === undefined, source: 'wal' };
+  });
 }

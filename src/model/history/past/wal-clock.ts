@@ -33,33 +33,37 @@ type Step = WallSpan & {
   readonly bytes: number;
   readonly isGap: boolean;
   readonly isHole: boolean;
+  readonly isUndated: boolean;
 };
 
 export function createWalClock({ ticks, events }: WalPast, until: number): WalClock {
   const holes = new Set(events.flatMap(({ kind, at }) => (kind === 'hole' ? at : [])));
+  const undated = new Set(events.flatMap(({ kind, at }) => (kind === 'undated' ? at : [])));
   const steps = ticks.map(([from, writes, bytes], index): Step => {
     const to = Math.max(from + 1, ticks[index + 1]?.[0] ?? until);
     const isHole = holes.has(from);
+    const isUndated = isHole || undated.has(from);
     const isGap =
-      !isHole && to - from >= minGapMs && isInterruption(ticks.slice(Math.max(0, index - 30), index + 1), to);
-    return { from, to, writes, bytes, isGap, isHole };
+      !isUndated && to - from >= minGapMs && isInterruption(ticks.slice(Math.max(0, index - 30), index + 1), to);
+    return { from, to, writes, bytes, isGap, isHole, isUndated };
   });
   const listWithin = (span: WallSpan) => steps.filter((step) => measureOverlapMs(step, span) > 0);
   return {
     gaps: steps.filter(({ isGap }) => isGap).map(({ from, to }) => ({ from: from + tickMs, to })),
     dateEvent({ at }) {
       const step = steps.findLast(({ from }) => from <= at);
-      if (step === undefined || step.isHole) return undefined;
+      if (step === undefined || step.isUndated) return undefined;
       // The entry that ends an interruption comes right before the writes that follow it.
       return step.isGap || step.to - step.from <= maxErrorMs ? step.to : undefined;
     },
     hasWritesThrough(span) {
       const within = listWithin(span);
-      const isShort = (step: Step) => step.isHole || measureOverlapMs(step, span) < (span.to - span.from) / 2;
+      const isShort = (step: Step) =>
+        step.isHole || (!step.isUndated && measureOverlapMs(step, span) < (span.to - span.from) / 2);
       return (within[0]?.from ?? Infinity) <= span.from && within.every(isShort);
     },
     measureRates(span) {
-      const known = listWithin(span).filter(({ isHole }) => !isHole);
+      const known = listWithin(span).filter(({ isUndated }) => !isUndated);
       const seconds = sumBy(known, (step) => measureOverlapMs(step, span)) / 1000;
       if (seconds === 0) return undefined;
       const getShare = ({ from, to, isGap }: Step) => {

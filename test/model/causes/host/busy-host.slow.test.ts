@@ -169,7 +169,9 @@ describe('a CPU limit', () => {
       planAll((at) => ({ host: makeThrottledHost(at, 10, 70), page: page(at) })),
     );
     expect(listHeadlines(view)).toEqual([]);
-    expect(getDiagnosis(view).headline).toMatch(/^3\/3 members up; the cluster responded slowly until \d+s ago/);
+    expect(getDiagnosis(view).headline).toMatch(
+      /had a critical problem \(resource starvation\) for 1m04s, until \d+s ago/,
+    );
   });
 });
 
