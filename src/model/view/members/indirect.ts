@@ -138,7 +138,9 @@ export function measureIndirectUptime(moment: Moment, id: string, seenMono: numb
 /** A member announces each start, so it has not started in the part of the WAL that has no announcement. */
 function findQuietWalStart(moment: Moment, id: string): number {
   const { ticks, events = [] } = (moment.oldest.sampleNumber === 0 && getPast(moment)?.facts.wal) || {};
-  const times = events.flatMap(({ kind, memberId, at }) => (kind === 'hole' || memberId === id ? at : []));
+  const times = events.flatMap(({ kind, memberId, at }) =>
+    kind === 'hole' || kind === 'undated' || memberId === id ? at : [],
+  );
   const ended = listEpisodes(moment, id).map(({ end = moment }) => end.at);
   return moment.mono - (moment.at - Math.max(ticks?.[0]?.[0] ?? Infinity, ...times, ...ended) - walClockErrorMs);
 }
