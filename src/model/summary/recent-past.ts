@@ -56,7 +56,7 @@ export function describeLastIncident(view: ClusterView): Message | undefined {
   const { details, isBound } = first.recap ?? {};
   const [main = '', ...others] = incidents.map((entry) => toSentence(entry, view));
   const dated = isBound ? main : `${formatClock(first.at)} ${main}`;
-  const own = [...(details ? [`${dated}: ${details}`] : []), dated, main];
+  const own = [...(details ? [`${dated}: ${details}`, `${main}: ${details}`] : []), dated, main];
   const briefs = incidents.map(
     (entry) => `${entry.short}, ${entry.recap?.isBound ? 'within' : 'until'} ${formatAge(entry, view)} ago`,
   );
@@ -64,9 +64,7 @@ export function describeLastIncident(view: ClusterView): Message | undefined {
   const hasLaterOutage = incidents[1]?.recap?.isOutage === true;
   const counts = others.map((_, index) => others.length - index);
   const [text = main, ...shorter] = [
-    ...counts.flatMap((count) =>
-      own.slice(0, details ? 1 : 3).map((form) => [form, ...others.slice(0, count)].join('. ')),
-    ),
+    ...counts.flatMap((count) => own.slice(0, 2).map((form) => [form, ...others.slice(0, count)].join('. '))),
     ...(hasLaterOutage ? [briefs.slice(0, 2).join('; ')] : []),
     ...own,
     ...briefs.slice(0, 1),
