@@ -7,7 +7,7 @@ import { formatElapsed } from '../widgets/format.ts';
 import { Lines } from '../widgets/lines.tsx';
 import { row, sanitize, span } from '../widgets/row.ts';
 import { listWriteOutages, selectTimeScale } from './charts.ts';
-import { getColumnSeconds, type TimeScale } from './time-scale.ts';
+import { formatScaleSpan, getColumnSeconds, type TimeScale } from './time-scale.ts';
 
 type TimeAxisProps = {
   readonly area: Area;
@@ -59,10 +59,13 @@ export function drawAxis({ area: { columns, display }, time, marks, outages = []
   const tick = display.glyphs === 'ascii' ? '^' : '▴';
   const times = listTimes(time);
   for (const bar of outages) tryPlace(bar, 0);
+  // One label must state the scale.
+  [...times, { column: 0, text: `-${formatScaleSpan(time)}`, tone: 'dim' } as const].some((label) =>
+    tryPlace(label, 1),
+  );
   for (const { column, text, tone } of outages.toReversed())
     if (!tryPlace({ column: column - outageName.length - 1, text: outageName, tone }, 1))
       tryPlace({ column: column + text.length + 1, text: outageName, tone }, 1);
-  for (const label of times.slice(0, 1)) tryPlace(label, 1);
   for (const mark of marks) {
     const text = `${sanitize(mark.text, display)} ${tick}`;
     tryPlace({ ...mark, text, column: mark.column + 1 - measureWidth(text) }, 1);
