@@ -10,6 +10,7 @@ import { parseFirstIndex, type RaftEntry, readRaftEntry } from '../etcd-files/wa
 import { type DataLocation, listSegments, openSegment, resolveWalDirectory } from '../wal/wal-files.ts';
 import { generateWeights } from '../wal/wal-sampler.ts';
 import { createWriteCounter, type WalListener } from '../wal/write-counter.ts';
+import { createJumpDetector } from './clock-jumps.ts';
 import { createWalEventTracker, isKeyWrite } from './wal-events.ts';
 
 /** The past ends where the samples begin: at wall time `until`, with the entry `lastIndex`. */
@@ -30,8 +31,6 @@ const maxEvents = 1000;
 const periodAges = [600, 300, 120, 60, 40, 20, 10, 0];
 /** The tolerated clock skew of other hosts. */
 const maxSkewMs = 5000;
-/** A smaller jump of the clock is not taken for a pause. */
-const minJumpMs = 4000;
 /** Kubernetes renews some lease more often than this. */
 const maxUndatedMs = 30_000;
 
@@ -126,9 +125,7 @@ function createWalTimeline({ until, skipNodes, isServerName }: WalPastOptions, n
   let isDeferring = false;
   let [writes, bytes] = [0, 0];
   let current: WalRecord | undefined;
-  /** The first renewal of each lease since the clock last advanced. */
-  const renewals = new Map<string, number>();
-  const undated = new Set<number>();
+  const jumps = createJumpDetector();
 
   function closePeriods(before: number): void {
     for (let end = periodEnds[0]; end !== undefined && end <= before; end = periodEnds[0]) {
@@ -153,25 +150,13 @@ function createWalTimeline({ until, skipNodes, isServerName }: WalPastOptions, n
     const at = Math.floor(Math.min(timestamp, until) / 1000) * 1000;
     if (at <= clock || timestamp > Date.now() + maxSkewMs) return;
     clock = at;
-    renewals.clear();
+    jumps.advance(at);
     if (at < from) return;
     if (!isDeferring || ticks.length === 0) closeTick();
     isDeferring = false;
     closePeriods(at);
     ticks.push([at, 0, 0]);
     weights = generateWeights(until - at <= 60_000 ? decodedPerSecond.lastMinute : decodedPerSecond.earlier);
-  }
-
-  /**
-   * A timestamp from a host whose clock is ahead looks like a pause. The other hosts then keep renewing their leases
-   * with times within that pause, while the clock stands still.
-   */
-  function checkForJump(key: string, timestamp: number): void {
-    const first = renewals.getOrInsert(key, timestamp);
-    if (timestamp - first < minJumpMs || timestamp >= clock) return;
-    const index = ticks.findLastIndex(([at]) => at <= timestamp);
-    if ((ticks[index + 1]?.[0] ?? 0) - (ticks[index]?.[0] ?? Infinity) < minJumpMs) return;
-    for (const [at] of ticks.slice(index)) undated.add(at);
   }
 
   const listener: WalListener = {
@@ -182,7 +167,7 @@ function createWalTimeline({ until, skipNodes, isServerName }: WalPastOptions, n
       const timestamp = Math.max(changedAt * 1000, (isLease && parseLeaseRenewal(write.value)) || 0);
       if (!(isLease || isNode || timestamp >= clock + 1000) || !current || !hasValidChecksum(current)) return;
       advanceClock(timestamp);
-      if (isLease) checkForJump(key, timestamp);
+      if (isLease) jumps.addRenewal(key, timestamp);
       if (isNode) tracker.addNode(key, write.value, clock);
     },
     onMissed: () => {},
@@ -217,7 +202,7 @@ function createWalTimeline({ until, skipNodes, isServerName }: WalPastOptions, n
       closeTick();
       closePeriods(until);
       const start = ticks[0]?.[0] ?? until;
-      const events = [...tracker.events, ...Array.from(undated, (at): WalEvent => ({ kind: 'undated', at }))]
+      const events = [...tracker.events, ...Array.from(jumps.undated, (at): WalEvent => ({ kind: 'undated', at }))]
         .filter(({ at, kind }) => at >= start || kind === 'cordon' || kind === 'uncordon')
         .sort((a, b) => a.at - b.at)
         .slice(-maxEvents);

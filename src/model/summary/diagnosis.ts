@@ -39,7 +39,7 @@ export type Diagnosis = {
   /** `brief` is the headline without its details, and `short` is the headline in a few words. */
   readonly brief?: string | undefined;
   readonly short?: string | undefined;
-  /** The headline without the last incidents, if it has any. */
+  /** The headline without the last incident, if it has that. */
   readonly present?: string | undefined;
   /** Describes which requests still work, and since when the rest have failed. Empty if the cluster is healthy. */
   readonly effect: string;
@@ -123,15 +123,10 @@ type Heading = Pick<Diagnosis, 'headline' | 'brief' | 'short' | 'present'> & {
 function addRecentPast(view: ClusterView, { isRoutine, ...heading }: Heading, isPlain: boolean): Heading {
   if (view.nodeSteps?.some(isMaintenanceOpen)) return heading;
   const brief = heading.brief ?? trimPeriod(heading.headline);
-  const recaps = recapRecentPast(view, isPlain ? lookBackSeconds : timings.startSeconds);
-  if (recaps.length === 0) return heading;
-  const sentences = [isRoutine ? brief : trimPeriod(heading.headline), ...recaps];
-  return {
-    headline: `${sentences.join('. ')}.`,
-    brief: `${brief}. ${recaps[0]}`,
-    short: brief,
-    present: heading.headline,
-  };
+  const recap = recapRecentPast(view, isPlain ? lookBackSeconds : timings.startSeconds);
+  if (recap === undefined) return heading;
+  const headline = `${isRoutine ? brief : trimPeriod(heading.headline)}. ${recap}.`;
+  return { headline, brief: `${brief}. ${recap}`, short: brief, present: heading.headline };
 }
 
 /**

@@ -41,12 +41,11 @@ function isAfterEffect(entry: TimelineEntry, other: TimelineEntry): boolean {
   return other.recap?.isOutage === true || (entry.subject === undefined && endedAt - at < to - from);
 }
 
-/** Sentences about the last incidents that ended within `maxSeconds`. */
-export const recapRecentPast = (view: ClusterView, maxSeconds: number): readonly string[] =>
-  listLastIncidents(view)
-    .filter(({ endedAt = 0 }) => view.at - endedAt < maxSeconds * 1000)
-    .slice(0, 2)
-    .map((entry) => toSentence(entry, view));
+/** A sentence about the main incident among those that ended within `maxSeconds`. */
+export function recapRecentPast(view: ClusterView, maxSeconds: number): string | undefined {
+  const entry = listLastIncidents(view).find(({ endedAt = 0 }) => view.at - endedAt < maxSeconds * 1000);
+  return entry && toSentence(entry, view);
+}
 
 /** The row that every state has. It starts with the time at which the first of its incidents began. */
 export function describeLastIncident(view: ClusterView): Message | undefined {

@@ -3,7 +3,7 @@ import { findCauseDefinition, formatCauseTitle } from '../causes/causes.ts';
 import { findCheck } from '../checks/custom-thresholds.ts';
 import type { CheckId } from '../core/check-id.ts';
 import { listForms, type Message, trimPeriod, withDetails } from '../core/message.ts';
-import { compareSeverity } from '../core/severity.ts';
+import { compareSeverity, sortBySeverity } from '../core/severity.ts';
 import type { Optional } from '../core/step.ts';
 import type { Moment } from '../history/moment.ts';
 import { formatSpanSeconds } from '../history/streak.ts';
@@ -110,15 +110,16 @@ export function describeIncident({ cause, names, findings }: IncidentSummary): E
   return { text, shorter, ...label };
 }
 
-export function nameEndedProblem({
-  cause,
-  names,
-  findings: [first],
-}: IncidentSummary): Required<EntryLabel>['problem'] {
-  const title = cause
-    ? formatCauseTitle(cause)
-    : ((first && findPastForm(first))?.shorter?.at(-1) ?? getCheckTitle(first?.check));
-  return { subject: names.length === 0 ? 'The cluster' : listOrCount(names, 'members'), title };
+/** Names the symptom, unless the cause was proven. */
+export function nameEndedProblem({ cause, names, findings }: IncidentSummary): Required<EntryLabel>['problem'] {
+  const [worst] = sortBySeverity(findings);
+  const isProven = cause !== undefined && (cause.confidence === 'high' || worst === undefined);
+  const past = worst && findPastForm(worst);
+  const symptom = past ? (listForms(past).at(-1) ?? past.text) : `alert ${worst?.check}`;
+  return {
+    subject: names.length === 0 ? 'The cluster' : listOrCount(names, 'members'),
+    title: isProven ? formatCauseTitle(cause) : symptom,
+  };
 }
 
 /** Findings and headlines are in the present tense, so an incident that is over keeps only titles and past forms. */

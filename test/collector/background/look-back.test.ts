@@ -383,20 +383,35 @@ describe('the WAL', () => {
     ]);
   });
 
+  const renew = (name: string, age: number) => {
+    const managers = [{ name, seconds: until / 1000 - age }];
+    return putValue(`leases/kube-system/${name}`, encodeProtobufObject({ kind: 'Lease', name, managers, data: {} }));
+  };
+
   test.each([
     ['ahead', (age: number) => (age === 100 ? [20] : []), ['undated 100', 'undated 20']],
+    ['ahead just before the window', (age: number) => (age === 920 ? [840] : []), ['undated 840']],
     ['behind', (age: number) => [age + 30], []],
   ])('takes no pause from a host whose clock is %s', async (_, listAges, expected) => {
-    const renew = (name: string, age: number) => {
-      const managers = [{ name, seconds: until / 1000 - age }];
-      return putValue(`leases/kube-system/${name}`, encodeProtobufObject({ kind: 'Lease', name, managers, data: {} }));
-    };
-    const ages = Array.from({ length: 120 }, (_, index) => 120 - index);
+    const ages = Array.from({ length: 1000 }, (_, index) => 1000 - index);
     const entries = ages.flatMap((age) => [
       renew('right', age),
       ...listAges(age).map((other) => renew('wrong', other)),
     ]);
     expect(await listEvents(entries)).toEqual(expected);
+  });
+
+  test('keeps its dates if a frozen member proposes old renewals', async () => {
+    const renewAll = (from: number, to: number) =>
+      Array.from({ length: from - to }, (_, index) => renew('one', from - index));
+    const entries = [
+      ...renewAll(120, 60),
+      'election',
+      ...renewAll(50, 30),
+      ...renewAll(59, 50),
+      ...renewAll(30, 0),
+    ] as const;
+    expect(await listEvents(entries)).toEqual(['election 61']);
   });
 
   test('ends with the entry of the first sample', async () => {

@@ -8,6 +8,7 @@ import { createMonitor, screenOptions } from '../../../src/model/monitor.ts';
 import type { PastSample } from '../../../src/model/sample/past-sample.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';
+import { describeLastIncident } from '../../../src/model/summary/recent-past.ts';
 import { assessCluster } from '../../../src/model/summary/verdict.ts';
 import { createPeriod } from '../../../src/model/timeline/period/period.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
@@ -209,7 +210,8 @@ describe('without a log or a WAL', () => {
 
   test('members that started with data have restarted', () => {
     const { line, view } = open({}, start(totals(300)));
-    expect(line).toBe('HEALTHY 3/3 members up. b restarted 1m ago. c restarted 1m ago.');
+    expect(line).toBe('HEALTHY 3/3 members up. b restarted 1m ago.');
+    expect(describeLastIncident(view)?.text).toMatch(/ b restarted 1m ago\. c restarted 1m ago$/);
     expect(view.findings.filter(({ check }) => check === 'member-restarted')).toHaveLength(2);
   });
 
