@@ -67,6 +67,7 @@ export function describeLastIncident(view: ClusterView): Message | undefined {
     ...(hasLaterOutage ? [briefs.slice(0, 2).join('; ')] : []),
     ...own,
     ...briefs.slice(0, 1),
+    `see Events, ${formatAge(first, view)} ago`,
   ];
   return { text, shorter };
 }

@@ -46,8 +46,6 @@ type VerdictLayout = { readonly text: string; readonly corner: readonly Span[] }
 /** During a maintenance each badge is as wide as its longest word, so that nothing moves from step to step. */
 const badgeColumns = { state: 'MAINTENANCE'.length, proceed: 'NOT YET'.length };
 const minColumnsForPadding = 72;
-/** In a narrower terminal, the last incident is shown only if it fits. */
-const minIncidentColumns = 80;
 
 /** Keeps the two badges from reading as one phrase. */
 const question = span(' Go on? ');
@@ -160,16 +158,10 @@ function drawWithIncident(
   return message ? [row(columns, [span(message, tone)]), row(columns, [...past, span('  '), count])] : undefined;
 }
 
-function drawIncident(
-  forms: readonly string[],
-  { display, columns: all }: Area,
-  columns: number,
-): readonly Span[] | undefined {
+function drawIncident(forms: readonly string[], { display }: Area, columns: number): readonly Span[] | undefined {
   const label = span('past  ', 'dim');
   const available = columns - measureSpans([label]);
-  const texts = forms.map((form) => sanitize(form, display));
-  const text =
-    texts.find((form) => measureWidth(form) <= available) ?? (all >= minIncidentColumns ? texts.at(-1) : undefined);
+  const text = forms.map((form) => sanitize(form, display)).find((form) => measureWidth(form) <= available);
   return text === undefined ? undefined : [label, cell(text, available, 'accent')];
 }
 
