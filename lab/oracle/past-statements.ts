@@ -31,7 +31,7 @@ export function findInventions(entry: TimelineEntry, truth: Truth): readonly str
   const statement = text.replace(` (${source})`, '');
   if (/ started$/.test(statement) && at < (truth.faults[0]?.startedAt ?? 0)) return [];
   const hasTimes = [at, endedAt].every((time) => faults.some((fault) => isDuring({ at: time, endedAt: time }, fault)));
-  return [statement, ...(recap ? [`${recap.text}: ${recap.details ?? ''}`] : [])]
+  return [statement, ...(recap ? [recap.text, ...(recap.details ?? [])] : [])]
     .filter((one) => !hasTimes || !hasTrueWords(one, faults) || !hasTrueFigures(one, faults, truth))
     .map((one) => `${formatUtcTime(at)} ${one}`);
 }

@@ -16,7 +16,7 @@ const afterEffectMs = 60_000;
 
 const maxIncidents = 3;
 
-/** The last failure that has ended, the window's last outage, and the last absence of each member. The first matters most. */
+/** The last failure that has ended, the window's last outage and each member's last absence, the main one first. */
 function listLastIncidents({ timeline = [], at }: ClusterView): readonly TimelineEntry[] {
   const ended = timeline.filter(({ recap }) => recap !== undefined).sort((a, b) => (b.endedAt ?? 0) - (a.endedAt ?? 0));
   const isOwn = (entry: TimelineEntry) => !ended.some((other) => isAfterEffect(entry, other));
@@ -52,10 +52,10 @@ export function describeLastIncident(view: ClusterView): Message | undefined {
   const incidents = listLastIncidents(view);
   const [first] = incidents;
   if (first === undefined) return undefined;
-  const { details, isBound } = first.recap ?? {};
+  const { details = [], isBound } = first.recap ?? {};
   const [main = '', ...others] = incidents.map((entry) => toSentence(entry, view));
   const dated = isBound ? main : `${formatClock(first.at)} ${main}`;
-  const own = [...(details ? [`${dated}: ${details}`, `${main}: ${details}`] : []), dated, main];
+  const own = [...details.flatMap((members) => [`${dated}: ${members}`, `${main}: ${members}`]), dated, main];
   const briefs = incidents.map(
     (entry) => `${entry.short}, ${entry.recap?.isBound ? 'within' : 'until'} ${formatAge(entry, view)} ago`,
   );

@@ -1,4 +1,4 @@
-import { joinLabels } from '../../util/format.ts';
+import { joinNames } from '../../util/format.ts';
 import { sumBy } from '../../util/math.ts';
 import { capitalize } from '../../util/strings.ts';
 import { toLeaderEvent } from '../alerts/event-log.ts';
@@ -116,8 +116,10 @@ function describeOutages(group: DowntimeGroup, moment: Moment): EntryLabel {
   const formatExtent = (same: readonly Outage[]) =>
     same.length > 1 ? `${same.length} times, for ${formatTotal(same)} in total` : `for ${formatTotal(same)}`;
   const extent = byReason.map(([one, same]) => `${outageTitles[one][0]} ${formatExtent(same)}`).join(', and ');
-  const members = listMemberFigures(group, moment);
-  const forms = members.length === 0 ? [extent] : [`${extent}; ${members.join(', ')}`, extent];
+  const details = [...new Set([true, false].map((hasLengths) => describeMembers(group, moment, hasLengths)))].filter(
+    Boolean,
+  );
+  const forms = [...details.map((members) => `${extent}; ${members}`), extent];
   const effect = reason === 'nospace' ? ', alarm NOSPACE' : '';
   return {
     text: hasStopped ? `${forms[0]}; writes stopped${effect}` : (forms[0] ?? extent),
@@ -125,36 +127,31 @@ function describeOutages(group: DowntimeGroup, moment: Moment): EntryLabel {
     short: main.length > 1 ? `${title} ${main.length} times` : pastTitle,
     recap: {
       text: `${capitalize(pastTitle)} ${formatExtent(main)}, until`,
-      details: members.join(', '),
+      details,
       isOutage: true,
     },
   };
 }
 
 /** "m1 rebooted (down 1m36s)", "m2 and m3 down 45s". Members are named together only if their figures are equal. */
-function listMemberFigures({ absences, outages }: DowntimeGroup, moment: Moment): readonly string[] {
+function describeMembers({ absences, outages }: DowntimeGroup, moment: Moment, hasLengths: boolean): string {
   const formatFigure = (own: readonly MemberAbsence[]): string => {
     if (own.at(-1)?.endedAt === undefined) return `still ${own.at(-1)?.state}`;
-    const [length, restart] = [formatLongest(own), nameRestarts(own)];
+    const [length, restart] = [hasLengths ? formatLongest(own) : undefined, nameRestarts(own)];
     if (length === undefined) return restart ?? nameStates(own);
     if (own.length > 1) return `${nameStates(own)} (longest ${length})`;
     return restart === 'rebooted' ? `rebooted (down ${length})` : `${nameStates(own)} ${length}`;
   };
-  const members = [...Map.groupBy(absences, ({ name }) => name)];
-  const figures = Map.groupBy(members, ([, own]) => formatFigure(own));
-  const known = [...figures].map(
-    ([figure, same]) =>
-      `${listOrCount(
-        same.map(([name]) => name),
-        'members',
-      )} ${figure}`,
-  );
+  const namesByFigure = new Map<string, string[]>();
+  for (const [name, own] of Map.groupBy(absences, (one) => one.name))
+    namesByFigure.getOrInsert(formatFigure(own), []).push(name);
+  const known = Array.from(namesByFigure, ([figure, names]) => `${listOrCount(names, 'members')} ${figure}`);
   // etcd logs nothing about a frozen peer. With three voters, a lost quorum means that neither peer responded.
   const localId = getPast(moment)?.facts.memberId;
   const peers = moment.sample.members.filter((member) => !isLearner(member) && member.id !== localId);
   const isLogged = outages.every(({ source, reason }) => source === 'log' && reason === 'quorum-lost');
-  if (known.length > 0 || peers.length !== 2 || !isLogged) return known;
-  return [`no response from ${joinLabels(peers.map(({ name }) => ({ label: name })))}`];
+  if (known.length > 0 || peers.length !== 2 || !isLogged) return known.join(', ');
+  return `no response from ${joinNames(peers.map(({ name }) => name))}`;
 }
 
 /** An election does not show why the leader was lost, so the label has only the pause and the result. */

@@ -193,7 +193,7 @@ function renameMembers(view: ClusterView, rename: Renamer): ClusterView {
     text: rename(item.text),
     shorter: item.shorter?.map(rename),
     short: rename(item.short),
-    recap: item.recap && { ...item.recap, text: rename(item.recap.text), details: renameOptional(item.recap.details) },
+    recap: item.recap && { ...item.recap, text: rename(item.recap.text), details: item.recap.details?.map(rename) },
     // Lazy, because few entries are ever expanded.
     get events() {
       return item.events.map(mapEvent);

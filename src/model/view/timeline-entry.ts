@@ -48,8 +48,8 @@ export type TimelineEntry = {
 /** `text` is a sentence that continues with the age of the entry's end. */
 type Recap = {
   readonly text: string;
-  /** The figures of the members. */
-  readonly details?: string | undefined;
+  /** What the members did, longest form first. */
+  readonly details?: readonly string[] | undefined;
   readonly isOutage?: boolean | undefined;
   /** The failure was at an unknown time after the entry. */
   readonly isBound?: boolean | undefined;

@@ -198,7 +198,7 @@ describe('an outage that is over', () => {
       .map((sample) => monitor.push(sample))
       .at(-1);
     expect(view?.leader).toMatchObject({ changes: 1, firstChangeAt: ago(122 + 3600) });
-    expect(view && getDiagnosis(view).headline).toContain('until 2m ago');
+    expect(view && getDiagnosis(view).headline).toMatch(/ 2m ago\.$/);
   });
 });
 
