@@ -12,6 +12,8 @@ import { sleep } from '../wait.ts';
 import { type AppliedFault, toOpeningFile } from './truth.ts';
 
 const openAfterMs = 60_000;
+/** On a busy host, the past arrives some samples after the first. */
+const openingSamples = 6;
 
 /** A minute after a fault, opens a new etcdoc beside each member, and records its first samples. */
 export async function recordOpenings(
@@ -28,7 +30,7 @@ export async function recordOpenings(
       'record',
       file,
       '--count',
-      '3',
+      String(openingSamples),
       '--endpoints',
       clientUrl,
       '--data-dir',

@@ -43,6 +43,7 @@ export function watchPast(findServers: FindServers, connection: LocalConnection)
         state = signal.aborted && attempts < maxAttempts ? 'waiting' : 'read';
       }
     },
+    isPending: () => state === 'reading' || (state === 'waiting' && attempts > 0),
     report({ members, mono }) {
       const isOpening = members.some(({ metricsError, tunnelError }) =>
         [metricsError, tunnelError].some((error) => error?.code === 'tunnel-opening'),
