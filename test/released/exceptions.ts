@@ -87,4 +87,10 @@ export const exceptions: readonly Exception[] = [
     removed: /^slow-network \/ /,
     reason: 'One slow response raises the smoothed RTT for minutes, so a finding now needs two measurements.',
   },
+  {
+    releases: ['0.1.0+bc3dece'],
+    part: 'recordings',
+    removed: /^flapping-leader \/ verdict degraded$/,
+    reason: 'Six calls of move-leader degraded a healthy cluster and closed the drain gate.',
+  },
 ];
