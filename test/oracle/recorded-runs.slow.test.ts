@@ -75,7 +75,7 @@ test.each([
 test('an etcdoc that opens a minute after each fault names it, and invents none', async () => {
   const { samples, errors, hasPassed } = await judgePastRun(join(import.meta.dirname, '../fixtures/oracle-past'));
   expect(hasPassed, errors.join('\n')).toBe(true);
-  expect(samples).toBeGreaterThanOrEqual(30);
+  expect(samples).toBeGreaterThanOrEqual(60);
 });
 
 test('a top that opens during a steady fault agrees with one that has watched it', async () => {
