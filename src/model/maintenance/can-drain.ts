@@ -151,7 +151,7 @@ const isNotable = ({ id, brief }: Caveat): boolean => id !== 'not-checked' || br
 function listCaveats(conditions: readonly CheckedCondition[]): readonly string[] {
   const texts = new Set<string>();
   for (const { id, results, ignored } of conditions) {
-    for (const { brief, reason } of ignored) texts.add(`ignored (${id}): ${brief ?? reason}`);
+    for (const { brief, reason, ignoredAs = id } of ignored) texts.add(`ignored (${ignoredAs}): ${brief ?? reason}`);
     for (const result of results) {
       const isLatencyNote = id === 'latency' && result.answer === 'yes' && !result.isRoutine;
       if (isLatencyNote || (result.answer === 'note' && isNotable(result))) texts.add(result.reason);

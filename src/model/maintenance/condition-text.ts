@@ -26,7 +26,8 @@ function describeResult(row: CheckedCondition, result: GateResult): string {
   if (result.answer === 'note') return result.listed ?? result.reason;
   // The brief form of a pending result is a progress message.
   const text = result.answer === 'unknown' && result.isTransient ? result.reason : (result.brief ?? result.reason);
-  if (row.ignored.some(({ reason }) => reason === result.reason)) return `ignored (${row.id}): ${text}`;
+  if (row.ignored.some(({ reason }) => reason === result.reason))
+    return `ignored (${result.ignoredAs ?? row.id}): ${text}`;
   return `${result.answer === 'unknown' ? 'not checked' : 'refused'}: ${text}`;
 }
 
