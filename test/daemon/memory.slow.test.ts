@@ -1,6 +1,5 @@
-import { setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
+import { measureRetainedBytes } from '../../lab/program/retained-bytes.ts';
 import { sampleCluster } from '../../lab/samples/samples.ts';
 import { readServeSettings } from '../../src/cli/options/daemon-configuration.ts';
 import { parseMetrics } from '../../src/collector/metrics/parse-metrics.ts';
@@ -16,15 +15,6 @@ const intervalSeconds = 15;
 const day = (24 * 3600) / intervalSeconds;
 const megabyte = 1024 * 1024;
 
-function measureHeapBytes(): number {
-  setFlagsFromString('--expose_gc');
-  const collect: () => void = runInNewContext('gc');
-  collect();
-  collect();
-  const { heapUsed, external } = process.memoryUsage();
-  return heapUsed + external;
-}
-
 const page = parseMetrics(Buffer.from([...fixturePages.values()].at(-1) ?? ''), collectedFamilies);
 
 /** Gives each responding member its own metrics page of realistic size. */
@@ -38,7 +28,7 @@ function addPages(sample: ClusterSample): ClusterSample {
   return { ...sample, members };
 }
 
-test('after half a day of samples the daemon uses no more memory than after its first hours', () => {
+test('the daemon grows by less than 2 MB between its third and its twelfth hour', () => {
   let mono = 0;
   let reportCount = 0;
   // The log reader is stalled for the whole day.
@@ -74,11 +64,12 @@ test('after half a day of samples the daemon uses no more memory than after its 
   };
   let number = 0;
   while (number < day / 8) take(number++);
-  const early = measureHeapBytes();
+  const early = measureRetainedBytes();
   while (number < day / 2) take(number++);
-  const late = measureHeapBytes();
+  const late = measureRetainedBytes();
   expect(daemon.state.totals.samples).toBe(day / 2);
   expect(reportCount).toBeGreaterThan(100);
   expect(lines.dropped()).toBeGreaterThan(0);
+  // The bounded history is still filling, which takes 1.6 MB.
   expect(late - early).toBeLessThan(2 * megabyte);
 });

@@ -1,5 +1,6 @@
 import { Writable } from 'node:stream';
 import { render } from 'ink';
+import { measureRetainedBytes } from '../../lab/program/retained-bytes.ts';
 import { makeFakeHost } from '../../lab/samples/screen-host.ts';
 import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
@@ -71,8 +72,7 @@ for (let number = 0, next = 0; next < counts.length; number += 1) {
   // Let Ink draw the frame, which it does asynchronously and at most once per millisecond.
   await new Promise((resolve) => setTimeout(resolve, 1));
   if (number + 1 < Number(counts[next])) continue;
-  globalThis.gc?.();
-  measurements.push({ refreshes: number + 1, frames, bytes: process.memoryUsage().heapUsed });
+  measurements.push({ refreshes: number + 1, frames, bytes: measureRetainedBytes() });
   next += 1;
 }
 app.unmount();
