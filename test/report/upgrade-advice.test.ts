@@ -15,9 +15,9 @@ const versions = [
   '3.5.37',
   '3.6.0',
   '3.6.11',
-  '3.6.17',
+  '3.6.18',
   '3.7.0',
-  '3.7.4',
+  '3.7.5',
 ];
 
 /** Clusters that expose different amounts of information. */

@@ -14,7 +14,7 @@ export type Advisory = KnownBug & {
 };
 
 /** When the advisories and known bugs were last reviewed, and the latest patch releases on that date. */
-export const lastAdvisoryReview = { date: '2026-12-23', releases: ['3.4.45', '3.5.37', '3.6.17', '3.7.4'] } as const;
+export const lastAdvisoryReview = { date: '2027-01-09', releases: ['3.4.45', '3.5.37', '3.6.18', '3.7.5'] } as const;
 
 /** Returns undefined for a minor release that the last review did not cover. */
 export const findLatestPatch = (minor: string): string | undefined =>

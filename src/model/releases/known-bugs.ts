@@ -3,10 +3,10 @@ import { affectsVersion, fixedIn, type KnownBug } from './bug.ts';
 const corruptionBugs: readonly KnownBug[] = [
   {
     date: '2026-12-15',
-    releases: fixedIn('3.5.37'),
+    releases: fixedIn('3.5.37', '3.6.18', '3.7.5'),
     rare: true,
     text: 'a power loss right after defragmentation can bring back older data',
-    source: 'source of etcd 3.5.37, mvcc/backend',
+    source: 'etcd pull requests 23096, 23097, 23098',
   },
   {
     date: '2026-11-18',
@@ -157,6 +157,13 @@ const wrongResultBugs: readonly KnownBug[] = [
 ];
 
 const authorizationBugs: readonly KnownBug[] = [
+  {
+    date: '2026-12-15',
+    releases: fixedIn('3.5.37', '3.6.18', '3.7.5'),
+    when: ['users'],
+    text: 'users can bypass authorization',
+    source: 'etcd pull requests 23026, 22867, 23024',
+  },
   {
     date: '2026-11-18',
     releases: fixedIn('3.5.36'),

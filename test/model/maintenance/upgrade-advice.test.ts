@@ -31,7 +31,7 @@ test('reports 3.6 prerequisites once, with source and date, without degrading he
         /^before upgrading to 3\.6: upgrade all members to 3\.5\.32 or later \(at least 3\.5\.26\), because .*v2 data/,
       ),
       remedy: {
-        where: 'Verify first, then upgrade to the latest 3.6 (3.6.17 or later)',
+        where: 'Verify first, then upgrade to the latest 3.6 (3.6.18 or later)',
         command: 'etcdoc check --upgrade-to 3.6',
       },
       source: expect.stringMatching(/zombie_members_upgrade \(2025-12-21\)$/),
@@ -54,7 +54,7 @@ test.each([
   ['3.5.30', '3.6', '3.5.32 or later, as etcd recommends'],
   ['3.5.37', '3.6', '--enable-v2'],
   ['3.6.10', '3.7', '3.6.11 or later'],
-  ['3.6.17', '3.7', '--experimental-*'],
+  ['3.6.18', '3.7', '--experimental-*'],
 ])('reports the upgrade path from %s to %s: %s', (version, next, step) => {
   const [advice, ...others] = listAdvice(makeUniformView(version));
   expect(others).toEqual([]);
@@ -64,7 +64,7 @@ test.each([
 
 test.each([
   ['an upgrade that has begun: then it is a warning', makeVersionsView('3.5.16', '3.5.16', '3.6.1')],
-  ['the newest minor release', makeUniformView('3.7.4')],
+  ['the newest minor release', makeUniformView('3.7.5')],
   ['a release that is bad itself', makeVersionsView('3.5.1', '3.5.16', '3.5.16')],
   ["others' rules", { ...makeUniformView('3.5.16'), rules: 'mixin' as const }],
   ['versions that nobody tells', { ...makeVersionsView(), versions: [] }],
@@ -82,7 +82,7 @@ test('advises upgrading the distribution that bundles etcd, and omits flags that
   expect(faults?.text).not.toMatch(/Kubernetes|--client-crl-file/);
 });
 
-test.each(['3.4.23', '3.5.16', '3.5.35', '3.6.4', '3.6.17', '3.7.3'])(
+test.each(['3.4.23', '3.5.16', '3.5.35', '3.6.4', '3.6.17', '3.6.18', '3.7.4'])(
   'a one-shot check reports known bugs of %s without degrading health',
   (version) => {
     const view = makeUniformView(version);
@@ -127,7 +127,7 @@ test.each(everyRelease)('%s: the target release has none of the bugs that prompt
 
 test('asks to replace experimental settings only if some could be in use', () => {
   const advise = (hasExperimental: boolean | undefined, distribution: DistributionId) => {
-    const view = makeUniformView('3.6.17');
+    const view = makeUniformView('3.6.18');
     const members = view.members.map((member) => ({
       ...member,
       sample: { ...member.sample, flags: { hasExperimental } },

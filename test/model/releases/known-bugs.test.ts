@@ -23,7 +23,7 @@ test.each(lists)('%s: each has releases, a date and a source, newest first', (_,
   for (const { date, source, releases, text } of faults) {
     expect(date).toMatch(/^\d{4}-\d\d-\d\d$/);
     expect(date <= lastAdvisoryReview.date).toBe(true);
-    expect(source).toMatch(/CVE-|GHSA-|issue|pull request|etcd\.io|CHANGELOG|postmortem|source of etcd/);
+    expect(source).toMatch(/CVE-|GHSA-|issue|pull request|etcd\.io|CHANGELOG|postmortem/);
     expect(text).toMatch(/^(?:[a-z\d]|--).*[^.]$/);
     expect(releases.length).toBeGreaterThan(0);
     for (const [from, below] of releases) expect(compareVersions(from, below)).toBeLessThan(0);
@@ -84,6 +84,16 @@ test.each([
   ['3.7.0', 'leaves members inconsistent', false],
   ['3.7.0', 'can exhaust memory', true],
   ['3.7.1', 'can exhaust memory', false],
+  ['3.6.17', 'right after defragmentation', true],
+  ['3.6.18', 'right after defragmentation', false],
+  ['3.7.4', 'right after defragmentation', true],
+  ['3.7.5', 'right after defragmentation', false],
+  ['3.5.36', 'bypass authorization', true],
+  ['3.5.37', 'bypass authorization', false],
+  ['3.6.17', 'bypass authorization', true],
+  ['3.6.18', 'bypass authorization', false],
+  ['3.7.4', 'bypass authorization', true],
+  ['3.7.5', 'bypass authorization', false],
 ])('%s, "%s": %s', (version, text, expected) => {
   const texts = findKnownBugs(version).flatMap(({ bugs }) => bugs.map((one) => one.text));
   expect(texts.some((one) => one.includes(text))).toBe(expected);
