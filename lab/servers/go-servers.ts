@@ -13,7 +13,7 @@ export type GoRelease = (typeof goReleases)[number];
 
 const resolveModuleDir = (release: GoRelease): string => join(import.meta.dirname, release);
 
-/** Returns the full version from the release's go.mod, such as 3.7.4. */
+/** Returns the full version from the release's go.mod, such as 3.7.5. */
 export function readPinnedVersion(release: GoRelease): string {
   const pinned = /etcd\/server\/v3 v(\S+)/.exec(readFileSync(join(resolveModuleDir(release), 'go.mod'), 'utf8'))?.[1];
   if (pinned === undefined) throw new Error(`lab: the go.mod of etcd ${release} names no server`);
