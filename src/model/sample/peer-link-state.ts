@@ -2,7 +2,10 @@ import type { MetricSet } from './metric-set.ts';
 import type { MemberSample } from './sample.ts';
 import { sumSeries } from './series-index.ts';
 
-/** A member's state as its peers report it. Since etcd 3.5, a frozen member still counts as connected. */
+/**
+ * A member's state as its peers report it. A frozen member still counts as connected on etcd 3.5 and later, until
+ * 3.5.37, 3.6.18 and 3.7.5. Since those releases, its peers close the connection after 5 seconds without data.
+ */
 export type PeerLinkState = 'connected' | 'lost' | 'unknown';
 
 export const peerBytesFamilies = {

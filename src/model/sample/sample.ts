@@ -166,9 +166,9 @@ export type LinearizableSample = {
 export type OwnReads = { readonly total: number; readonly slow: number };
 
 /**
- * What the other members' counters show. A member that is frozen or powered off stays connected, but is `silent`. It
- * is `suspect` if the counters have another explanation, such as the silence of another member. If observers differ,
- * the first of these states counts.
+ * What the other members' counters show. A member that is frozen or powered off is `silent` for as long as it stays
+ * connected. It is `suspect` if the counters have another explanation, such as the silence of another member. If
+ * observers differ, the first of these states counts.
  */
 export const peerTrafficStates = ['heard', 'unclear', 'suspect', 'silent', 'disconnected'] as const;
 
