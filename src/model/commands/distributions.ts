@@ -291,7 +291,7 @@ export const distributionProfiles = {
     snapshot: (target) => ({ command: buildTalosctl(target, 'etcd snapshot backup.db') }),
     recovery: 'talos',
     quotaSetting: (bytes) =>
-      `set quota-backend-bytes: "${bytes}" in cluster.etcd.extraArgs (talosctl edit machineconfig), and reboot`,
+      `set quota-backend-bytes: "${bytes}" in the extraArgs of EtcdMemberConfig, or else of cluster.etcd (talosctl edit machineconfig). Since Talos 1.15, the edit restarts etcd, so edit one node at a time. Before 1.15, also reboot`,
     addsMembers: true,
     bundlesEtcd: true,
     lacksEtcdctl: true,

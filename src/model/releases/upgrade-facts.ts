@@ -118,7 +118,7 @@ const distributionUpgrades: Readonly<Partial<Record<DistributionId, Distribution
       'experimental-watch-progress-notify-interval',
       'experimental-compact-hash-check-enabled',
     ],
-    userFlags: 'cluster.etcd.extraArgs in the machine configuration',
+    userFlags: 'extraArgs in cluster.etcd or EtcdMemberConfig, where an edit restarts etcd since Talos 1.15',
   },
 };
 

@@ -65,7 +65,15 @@ function listBootstrapStages({ self, from, programs, loss }: RebuildContext): St
     createStage('install', 'Wipe etcd on every control-plane node that is still running', [
       wipe,
       'For each other such node, repeat the copy and the wipe with its address, in another directory',
-      { command: buildTalosctl(self, 'service etcd'), remark: 'wait until it shows Preparing on all of them' },
+      // Since 1.15, Talos registers the service only when etcd is about to start, and rejects a bootstrap in `preparing`.
+      {
+        command: buildTalosctl(self, 'get etcdmembershipstatus'),
+        remark: 'on Talos 1.15 or later, wait until it shows joining on all of them',
+      },
+      {
+        command: buildTalosctl(self, 'service etcd'),
+        remark: 'before Talos 1.15, wait until it shows Preparing on all of them',
+      },
     ]),
     createStage('start', `Bootstrap etcd on ${self.label} from the copy`, [
       bootstrap,
