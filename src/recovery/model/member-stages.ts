@@ -99,7 +99,7 @@ function listJoinStages(
     return [
       fence,
       join(phase === 'join' && 'If you have already done this, wait. Joining can take several minutes'),
-      !procedure.addsVoter && createStage('promote', `Wait until the distribution has promoted ${label}`, []),
+      createStage('promote', `Wait until the distribution has made ${label} a voter`, []),
       hash,
     ].filter(isPresent);
 

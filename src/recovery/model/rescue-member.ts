@@ -206,8 +206,11 @@ function warnIfJoinStopsWrites(evidence: ReplacementEvidence, listed: MemberView
   const { view } = evidence;
   const others = view.members.filter((member) => member !== listed && isVoter(member));
   const keepsQuorum = listHealthyOthers(view, listed).length >= getQuorumSize(others.length + 1);
-  if (keepsQuorum || !pickProcedure(evidence).addsVoter) return [];
-  return ['The join stops all writes until the new etcd runs. If it cannot start, quorum is lost.'];
+  const { addsVoterBefore } = pickProcedure(evidence);
+  if (keepsQuorum || addsVoterBefore === undefined) return [];
+  return [
+    `Before ${addsVoterBefore}, the join stops all writes until the new etcd runs. If it cannot start, quorum is lost.`,
+  ];
 }
 
 function listNotes(evidence: ReplacementEvidence, { sample }: MemberSubject, phase: Phase): RescueStep[] {

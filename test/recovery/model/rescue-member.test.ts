@@ -25,6 +25,7 @@ test.each<[string, string, ...Parameters<typeof planMember>]>([
   ['c was added and matches a node', 'join', { c: { ...learner, node: { name: 'c' } } }],
   ['c was added as a voter', 'snapshot', { c: unstarted }, {}, byUrl],
   ['c has joined', 'promote', { c: { learner: true } }],
+  ['c has joined k0s as a learner', 'promote', { c: { learner: true } }, { distribution: 'k0s' }],
   ['c has the same data', 'done', {}, withHashes({ a: 1, b: 1, c: 1 })],
   ['c was not compared', 'unknown', {}],
   ['c has different data', 'snapshot', {}, withHashes({ a: 1, b: 1, c: 2 })],
@@ -71,6 +72,13 @@ test('a learner that is still catching up is not removed', () => {
   const guide = planMember({}, { view: { ...view, members } });
   expect(getNextStage(guide)).toBe('promote');
   expect(guide.headline).toMatch(/^c is a learner, but does not respond/);
+});
+
+test('only k0s warns that a join into a cluster of one stops writes, and names the releases', () => {
+  const getCautions = (distribution: 'k0s' | 'rke2') =>
+    planMember({ b: 'gone', c: 'gone' }, { distribution }, byUrl).cautions;
+  expect(getCautions('k0s')).toEqual([expect.stringMatching(/^Before k0s 1\.35\.5, the join stops all writes/)]);
+  expect(getCautions('rke2')).toEqual([]);
 });
 
 test('says that a member behind a firewall is alive before it plans its removal', () => {

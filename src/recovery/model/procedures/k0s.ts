@@ -25,13 +25,15 @@ const unit = 'k0scontroller';
 const service = { stop: `systemctl stop ${unit}`, start: startUnit(unit), scope: 'k0s' };
 const defaultRoot = '/var/lib/k0s';
 const tokenFile = '/root/k0s-token';
+/** The first release that adds a controller as a learner. The 1.36 releases start at 1.36.1, and all do so. */
+const firstLearnerRelease = 'k0s 1.35.5';
 
 export function createK0sProcedure(host: RescueHost | undefined): RecoveryProcedure {
   const root = host?.dataDir.replace(/\/etcd$/, '') ?? defaultRoot;
   return {
     service,
     addsMember: () => true,
-    addsVoter: true,
+    addsVoterBefore: firstLearnerRelease,
     rebuild: (context) => listRestoreStages(root, context),
     remove: (context) => [createLeaveStep(root, context)],
     join: (context) => listJoinSteps(root, context),
@@ -144,7 +146,7 @@ function listJoinSteps(root: string, context: JoinContext): Optional<RescueStep>
     ],
     commands: [buildK0s(root, `install controller --token-file ${tokenFile}`), 'k0s start'],
     remark: 'add the original flags',
-    effect: 'This adds the controller as a voter, which counts toward quorum at once.',
+    effect: `This adds the controller as a learner. Before ${firstLearnerRelease}, it adds a voter, which counts toward quorum at once.`,
     undo: 'Remove it again.',
   });
   const createToken = buildK0s(root, 'token create --role=controller --expiry=1h');

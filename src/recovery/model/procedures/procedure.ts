@@ -20,8 +20,8 @@ export type RecoveryProcedure = {
   readonly afterJoin?: string | undefined;
   /** Whether `join` also adds and promotes the member. */
   readonly addsMember: (isNewHost: boolean) => boolean;
-  /** Whether `join` adds a voter rather than a learner. */
-  readonly addsVoter?: boolean | undefined;
+  /** Before this release of the distribution, `join` adds a voter rather than a learner. */
+  readonly addsVoterBefore?: string | undefined;
   /**
    * Commands that move the data of a stopped member aside, and put back what `rebuild` or `join` replaced: the newest
    * old data that is not of the given new cluster. They fail if there is none. Defaults to `putBackMember`.
