@@ -27,6 +27,12 @@ async function listInDefragOrder(): Promise<LabMember[]> {
   return [...cluster.members.filter((member) => member !== leader), leader];
 }
 
+/** Since 3.7.5, the peers of a frozen member close their connections, so its first proposals can be lost. */
+async function resumeAndReconnect(member: LabMember): Promise<void> {
+  resume(member);
+  await eventually(() => member.api.put('resumed', member.name, 1_000), { label: `a write through ${member.name}` });
+}
+
 /** Runs defrag, calls `then` while a member with a slow disk is being defragmented, and returns the result. */
 async function runDuringDefrag(member: LabMember, then: (child: { readonly signal: () => void }) => Promise<void>) {
   // A slower disk would fail the write test before the defragmentation.
@@ -109,7 +115,9 @@ test('when a member dies half way the others are left alone', async () => {
 test('pings detect a member that freezes midway', async () => {
   const [first] = await listInDefragOrder();
   if (!first) throw new Error('there are five members');
-  const { code, stdout } = await runDuringDefrag(first, async () => pause(first)).finally(() => resume(first));
+  const { code, stdout } = await runDuringDefrag(first, async () => pause(first)).finally(() =>
+    resumeAndReconnect(first),
+  );
   expect(code).toBe(1);
   expect(stdout).toContain(`FAILED  ${first.name} could not be defragmented: `);
   expect(stdout).toMatch(/has not responded to a ping/);
@@ -126,7 +134,7 @@ test('a member that freezes right after its defragmentation blocks the remaining
     pause(first);
   };
   const running = program.run(['defrag', '--cluster'], { onStdout });
-  const { code, stdout } = await running.finally(() => resume(first));
+  const { code, stdout } = await running.finally(() => resumeAndReconnect(first));
   expect(code, stdout).toBe(1);
   expect(listDefragmentedMembers(stdout)).toEqual([first.name]);
 });
