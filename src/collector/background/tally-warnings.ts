@@ -115,7 +115,15 @@ function toWarning(kind: LogKind, { line, occurrences }: Group): LoggedWarning {
     title: blocksJoin(kind, line) ? (kind.describe?.(getMessageWithError(line), line) ?? kind.title) : undefined,
     adviceId: pickAdvice(kind, line),
     finding: kind.isMeasured || isOnlyContext(kind, line) ? undefined : finding,
+    ...(kind.id === 'cluster-mismatch' && { foreignPeer: readForeignPeer(line) }),
   };
+}
+
+/** Only the member that sent a request knows which member it meant to reach. */
+function readForeignPeer({ message, fields }: LogLine): LoggedWarning['foreignPeer'] {
+  const [, id = fields['remote-peer-id'], clusterId = fields['remote-peer-cluster-id']] =
+    /\b(?:peer|remote)\[([\da-f]+)\]=([\da-f]+)/.exec(message) ?? [];
+  return id && clusterId ? { id: shorten(id), clusterId: shorten(clusterId) } : undefined;
 }
 
 function summarize(kind: LogKind, line: LogLine, client: string | undefined): string {

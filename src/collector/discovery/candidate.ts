@@ -36,6 +36,8 @@ export type ConfiguredPeers = {
   readonly endpoints: readonly string[];
   /** Identifies the local member in a member list. */
   readonly localPeerUrl: string;
+  /** Their names and peer URLs, which identify a member list that lacks the local member. */
+  readonly members: readonly { readonly name: string; readonly peerUrl: string }[];
 };
 
 /** The user who runs a process. Root, our own user and the user to whom root gave the data directory are trusted. */

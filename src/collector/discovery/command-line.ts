@@ -1,5 +1,8 @@
 import { getOwn } from '../../util/json.ts';
 
+/** Unlike other flags of etcd and the API server, these add up when they are repeated. */
+const listFlags = ['feature-gates', 'etcd-servers'];
+
 /** Parses `--a=b`, `--a b` and a bare `--a` (as `true`), keyed without the dashes. The last one wins, as in Go. */
 export function readFlags(args: readonly string[]): Record<string, string> {
   const flags: Record<string, string> = {};
@@ -9,8 +12,7 @@ export function readFlags(args: readonly string[]): Record<string, string> {
     if (name === undefined) continue;
     const next = args[index + 1];
     const value = match?.[2] ?? (next === undefined || next.startsWith('-') ? 'true' : next);
-    // Unlike other flags, repeated feature gates add up.
-    flags[name] = name === 'feature-gates' && flags[name] ? `${flags[name]},${value}` : value;
+    flags[name] = listFlags.includes(name) && flags[name] ? `${flags[name]},${value}` : value;
   }
   return flags;
 }

@@ -182,17 +182,18 @@ function parsePeers(settings: EtcdSettings): Pick<DiscoveredEtcd, 'peers'> {
   const [clientUrl] = splitUrls(settings['advertise-client-urls']);
   const entries = (settings['initial-cluster'] ?? '').split(',').flatMap((entry) => {
     const [name = '', url] = entry.split('=');
-    return splitUrls(url).map((peerUrl) => ({ isLocal: name.trim() === settings.name, peerUrl }));
+    return splitUrls(url).map((peerUrl) => ({ name: name.trim(), isLocal: name.trim() === settings.name, peerUrl }));
   });
   const local = entries.find(({ isLocal }) => isLocal);
   const hosts = new Set(entries.filter(({ isLocal }) => !isLocal).map(({ peerUrl }) => peerUrl.hostname));
   if (clientUrl === undefined || local === undefined || hosts.size === 0) return {};
   const endpoints = [...hosts].map((host) => `${clientUrl.protocol}//${host}:${getUrlPort(clientUrl)}`);
-  return { peers: { endpoints, localPeerUrl: local.peerUrl.origin } };
+  const members = entries.flatMap(({ name, isLocal, peerUrl }) => (isLocal ? [] : { name, peerUrl: peerUrl.origin }));
+  return { peers: { endpoints, localPeerUrl: local.peerUrl.origin, members } };
 }
 
 /** After a join or restart, RKE2 and K3s leave out the `initial-` settings, so the listen URLs count too. */
-function parseMember(settings: EtcdSettings): Pick<DiscoveredEtcd, 'member'> {
+export function parseMember(settings: EtcdSettings): Pick<DiscoveredEtcd, 'member'> {
   const { name = 'default' } = settings;
   if (name === 'default') return {};
   const listening = splitUrls(settings['listen-peer-urls']).filter(

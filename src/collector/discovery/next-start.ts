@@ -184,6 +184,7 @@ function findFileLaunch(
 export function listUnreadableLaunches(host: HostFiles, { pid }: NextStartQuery): readonly FileFailure[] {
   const unit = pid === undefined ? undefined : readProcessPlacement(host, pid).unit;
   const own = unit?.includes('etcd') ? readUnit(host, unit) : undefined;
+  if (own?.hasUnknownSpecifier) return [];
   const locations = own
     ? [probeUnit(host, own)]
     : distributionProbes.flatMap(({ id, probe }) => ((fileRoles[id] ?? 'usual') === 'usual' ? [] : probe(host)));
@@ -207,7 +208,7 @@ export function readUnitLaunch(host: HostFiles, name: string, withDropIns = true
     id: 'systemd',
     path: location?.path ?? unit.path,
     server,
-    isComplete: container !== undefined || program !== undefined,
+    isComplete: (container !== undefined || program !== undefined) && !unit.hasUnknownSpecifier,
     program,
     unit,
     flagFile: unit.execStart.file,

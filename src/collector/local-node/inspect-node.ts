@@ -19,6 +19,7 @@ import { shorten, shortenAll } from '../../text/shorten.ts';
 import { mapValues } from '../../util/collections.ts';
 import { findApiServerClient } from '../discovery/api-server-client.ts';
 import type { EtcdSettings } from '../discovery/evaluate-settings.ts';
+import { parseMember } from '../discovery/evaluate-settings.ts';
 import { type HostFiles, openHost } from '../discovery/host-files.ts';
 import {
   type Launch,
@@ -96,7 +97,9 @@ export function createNodeInspector(connection: LocalConnection, signal: AbortSi
       : [];
     const inspection = { ...files, isComplete, isWorking: process?.isWorking === true };
     const ignoredPeers = next && listIgnoredPeers(next.launch.server.settings, sample);
-    return { apiServer, ignoredPeers, faults: [...faults, ...inWal.filter(isPresent)], inspection };
+    // The member list has the name and the peer URL of a running member.
+    const configured = next && !isRunning ? parseMember(next.launch.server.settings).member : undefined;
+    return { apiServer, ignoredPeers, configured, faults: [...faults, ...inWal.filter(isPresent)], inspection };
   }
 
   // The database changes with every write, so it would always invalidate the cache.
@@ -145,6 +148,7 @@ export function createNodeInspector(connection: LocalConnection, signal: AbortSi
       supervisor: supervision?.supervisor,
       podError: podError ?? supervision?.podError,
       ignoredPeers: start.ignoredPeers,
+      configured: start.configured,
       inspection: { ...start.inspection, unit: bootUnit },
     };
   };
@@ -153,7 +157,7 @@ export function createNodeInspector(connection: LocalConnection, signal: AbortSi
 /** The inspection is stored with the member's host, which a daemon relays. */
 export type InspectedNode = LocalNode & { readonly inspection?: StartInspection | undefined };
 
-type Start = Pick<LocalNode, 'apiServer' | 'ignoredPeers'> & {
+type Start = Pick<LocalNode, 'apiServer' | 'ignoredPeers' | 'configured'> & {
   readonly faults: readonly StartFault[];
   readonly inspection: StartInspection;
 };

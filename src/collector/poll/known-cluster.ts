@@ -37,6 +37,7 @@ export function createKnownCluster(configured: readonly string[], expand: boolea
   /** For each compared endpoint, the separate cluster at it, or undefined if it belongs to this cluster. */
   const comparisons = new Map<string, OtherCluster | undefined>();
   let clusterId: string | undefined;
+  let isFallback = false;
 
   const listed = () => (clusterId === undefined ? undefined : lists.get(clusterId)) ?? [];
   const members = () => listed().slice(0, maxPolledMembers);
@@ -54,6 +55,8 @@ export function createKnownCluster(configured: readonly string[], expand: boolea
     const advertisers = members().filter((member) => advertises(member, key));
     return advertisers.length === 1 ? advertisers[0]?.id : undefined;
   };
+  const isSpareProxy = (endpoint: string) =>
+    clusterId !== undefined && failures.get(toEndpointKey(endpoint))?.error.code === 'grpc-proxy';
   const isPolled = ({ id }: ListedMember) => expand || configured.some((endpoint) => findOwner(endpoint) === id);
   const countVoters = (id: string) => lists.get(id)?.filter(({ learner }) => !learner).length || undefined;
   const weigh = (id: string): ClusterCandidate => ({
@@ -96,6 +99,15 @@ export function createKnownCluster(configured: readonly string[], expand: boolea
         ids: ids(),
       });
     },
+    /** The other member that has responded at a routable URL that only this member advertises. */
+    findResponder: (member: ListedMember): string | undefined => {
+      const own = member.clientUrls.filter(
+        (url) =>
+          !isLoopbackUrl(url) &&
+          !members().some((other) => other.id !== member.id && advertises(other, toEndpointKey(url))),
+      );
+      return own.map(findOwner).find((id) => id !== member.id && id !== undefined);
+    },
     hasResponse: () => responders.size > 0,
     /** Whether a real member list is known. A learner's stands in for it until then, and has no voters. */
     hasVoters: () => (clusterId === undefined ? [...lists.keys()] : [clusterId]).some(countVoters),
@@ -103,6 +115,12 @@ export function createKnownCluster(configured: readonly string[], expand: boolea
     recordMemberList: (from: string, list: readonly ListedMember[]) => {
       lists.set(from, list);
     },
+    /** Selects the cluster of the configured peers, although the local member is not in it. */
+    recordFallback: (id: string) => {
+      clusterId ??= id;
+      isFallback = true;
+    },
+    isFallback: () => isFallback,
     recordResponse: (endpoint: string, from: Responder, revision?: bigint) => {
       responders.set(toEndpointKey(endpoint), from);
       failures.delete(toEndpointKey(endpoint));
@@ -147,21 +165,23 @@ export function createKnownCluster(configured: readonly string[], expand: boolea
     },
     /** The configured endpoints that belong to no member of this cluster, each with the reason. */
     listUnassigned: () =>
-      configured.flatMap((endpoint): EndpointSample[] => {
-        if (isOtherCluster(endpoint)) {
-          const id = getClusterId(endpoint);
-          const ids = id === clusterId ? 'it has the same default IDs' : `${id}, this one is ${clusterId}`;
-          const text = `${endpoint} belongs to another cluster (${ids})`;
-          const error: SampleError = { kind: 'cluster-mismatch', text: shorten(text) };
-          return [{ endpoint, error, cluster: describeOtherCluster(endpoint) }];
-        }
-        if (findOwner(endpoint) !== undefined) return [];
-        const failure = failures.get(toEndpointKey(endpoint));
-        if (failure !== undefined || clusterId === undefined) return [failure ?? []].flat();
-        const id = responders.get(toEndpointKey(endpoint))?.memberId;
-        if (id === undefined) return [{ endpoint, error: { kind: 'timeout', text: 'has not responded yet' } }];
-        return [{ endpoint, error: { kind: 'other', text: `responded as ${id}, which is not in the member list` } }];
-      }),
+      configured
+        .filter((endpoint) => !isSpareProxy(endpoint))
+        .flatMap((endpoint): EndpointSample[] => {
+          if (isOtherCluster(endpoint)) {
+            const id = getClusterId(endpoint);
+            const ids = id === clusterId ? 'it has the same default IDs' : `${id}, this one is ${clusterId}`;
+            const text = `${endpoint} belongs to another cluster (${ids})`;
+            const error: SampleError = { kind: 'cluster-mismatch', text: shorten(text) };
+            return [{ endpoint, error, cluster: describeOtherCluster(endpoint) }];
+          }
+          if (findOwner(endpoint) !== undefined) return [];
+          const failure = failures.get(toEndpointKey(endpoint));
+          if (failure !== undefined || clusterId === undefined) return [failure ?? []].flat();
+          const id = responders.get(toEndpointKey(endpoint))?.memberId;
+          if (id === undefined) return [{ endpoint, error: { kind: 'timeout', text: 'has not responded yet' } }];
+          return [{ endpoint, error: { kind: 'other', text: `responded as ${id}, which is not in the member list` } }];
+        }),
     problem: () =>
       listed().length > maxPolledMembers
         ? `the member list has ${listed().length} members: only the first ${maxPolledMembers} are monitored`
@@ -181,6 +201,7 @@ export function createKnownCluster(configured: readonly string[], expand: boolea
     },
     reset: () => {
       clusterId = undefined;
+      isFallback = false;
       responders.clear();
       lists.clear();
       revisions.clear();

@@ -2,7 +2,7 @@ import { getRemainingMs, waitAtMost } from '../../system/deadline.ts';
 import type { ConfiguredPeers } from '../discovery/candidate.ts';
 import { toEndpointKey } from '../transport/endpoint.ts';
 import { retryOnReset } from '../transport/etcd-error.ts';
-import type { EtcdClient } from '../transport/grpc/etcd-client.ts';
+import type { EtcdClient, ListedMember } from '../transport/grpc/etcd-client.ts';
 import { isLearnerRefusal } from '../transport/grpc/rpc-errors.ts';
 import { sendToAny } from '../transport/hedged-request.ts';
 import type { KnownCluster } from './known-cluster.ts';
@@ -36,9 +36,12 @@ export async function findCluster(endpoints: readonly string[], query: Query, pe
   await first;
   const fallback = cluster.hasVoters() ? undefined : await fromPeers;
   // A learner has reported its own cluster, which the peers must not override.
-  if (fallback !== undefined && (!cluster.hasResponse() || cluster.hasMemberList(fallback.local.clusterId))) {
-    cluster.recordMemberList(fallback.local.clusterId, fallback.members);
-    if (!cluster.hasResponse()) for (const endpoint of endpoints) cluster.recordResponse(endpoint, fallback.local);
+  if (fallback !== undefined && (!cluster.hasResponse() || cluster.hasMemberList(fallback.from.clusterId))) {
+    const { from, members, localId } = fallback;
+    cluster.recordMemberList(from.clusterId, members);
+    if (localId === undefined) cluster.recordFallback(from.clusterId);
+    else if (!cluster.hasResponse())
+      for (const endpoint of endpoints) cluster.recordResponse(endpoint, { ...from, memberId: localId });
   }
   await waitAtMost(allDone, graceMs);
   if (cluster.hasPendingEndpoint()) await waitAtMost(allDone, longGraceMs);
@@ -79,14 +82,16 @@ async function compareSameIdEndpoints({ client, cluster, deadlineAt }: Query): P
   await Promise.allSettled(others.map(compare));
 }
 
-/** Returns the first member list with the local member. An old address can belong to another cluster by now. */
-function queryPeers({ endpoints, localPeerUrl }: ConfiguredPeers, { client, deadlineAt }: Query) {
-  const isLocal = (url: string) => toEndpointKey(url) === toEndpointKey(localPeerUrl);
+/** Returns the first member list with a configured member. An old address can belong to another cluster by now. */
+function queryPeers({ endpoints, localPeerUrl, members: configured }: ConfiguredPeers, { client, deadlineAt }: Query) {
+  const hasUrl = ({ peerUrls }: ListedMember, url: string) => peerUrls.map(toEndpointKey).includes(toEndpointKey(url));
+  const isConfigured = (member: ListedMember) =>
+    configured.some(({ name, peerUrl }) => name === member.name && hasUrl(member, peerUrl));
   const lists = endpoints.map(async (endpoint) => {
     const { from, members } = await client(endpoint).memberList(getRemainingMs(deadlineAt));
-    const local = members.find(({ peerUrls }) => peerUrls.some(isLocal));
-    if (local === undefined) throw new Error('the member list does not contain the local member');
-    return { members, local: { ...from, memberId: local.id } };
+    const local = members.find((member) => hasUrl(member, localPeerUrl));
+    if (local === undefined && !members.some(isConfigured)) throw new Error('the member list has no configured member');
+    return { from, members, localId: local?.id };
   });
   return Promise.any(lists).catch(() => undefined);
 }

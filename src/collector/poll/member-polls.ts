@@ -68,7 +68,9 @@ export function createMemberPolls(context: MemberPollsContext) {
     const addresses = pinned === undefined ? context.privatePorts.listAddresses(member) : [pinned.endpoint];
     const memberPoll = polls.getOrInsertComputed(member.id, () => openPoll(member.id));
     const request = { member, clusterId: cluster.clusterId() ?? '', addresses, deadlineAt };
-    const sample = await memberPoll.poll({ ...request, isPrivate: context.privatePorts.isPrivate(member) });
+    const polled = await memberPoll.poll({ ...request, isPrivate: context.privatePorts.isPrivate(member) });
+    const responderId = polled.statusError && cluster.findResponder(member);
+    const sample = responderId ? { ...polled, responderId } : polled;
     context.privatePorts.recordPoll(sample);
     context.onPolled(sample, findClient(member.id));
     return sample;

@@ -45,8 +45,10 @@ export function createPeerTls({ dialTimeoutMs, tls }: Pick<Connection, 'dialTime
     dropUnlistedIds(probes, sample.members);
     if (sample.members.length < 2 && sample.unasked === undefined) return sample;
     const members = sample.members.map((member): MemberSample => {
-      if ((member.status === undefined && !isWitnessed(member)) || !member.peerUrls[0]?.startsWith('https:'))
-        return member;
+      // After a name mismatch, the certificate shows whether another member has the address.
+      const isUp =
+        member.status !== undefined || isWitnessed(member) || member.statusError?.code === 'server-name-mismatch';
+      if (!isUp || !member.peerUrls[0]?.startsWith('https:')) return member;
       const create = (): Probe => ({ result: { at, state: 'pending' }, startedMono: Number.NEGATIVE_INFINITY });
       return { ...member, peerTls: probes.getOrInsertComputed(member.id, create).result };
     });

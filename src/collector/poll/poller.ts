@@ -204,7 +204,10 @@ function assembleSample(context: PollContext, { time }: Round, members: readonly
     ...(unpolled.length > 0 && { unasked: unpolled }),
     members: context.addFlags(members),
     endpoints: unassigned,
-    given: context.connection.hasExplicitEndpoints && unassigned.length > 0 ? context.endpoints : undefined,
+    given:
+      (context.connection.hasExplicitEndpoints || context.cluster.isFallback()) && unassigned.length > 0
+        ? context.endpoints
+        : undefined,
     certificates: context.certificates.getExpiries(),
   };
 }

@@ -91,6 +91,7 @@ const warning = z.object({
   adviceId: zText.optional(),
   advice: zText.optional(),
   finding: warningFinding.optional(),
+  foreignPeer: z.object({ id: zText, clusterId: zText }).optional(),
 } satisfies FieldSchemas<LoggedWarning>);
 
 const start = z.object({

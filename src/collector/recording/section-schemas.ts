@@ -216,6 +216,7 @@ export const localNodeSchema = z.object({
     .object({ text: zText, at: zNumber, logFile: zText.optional() } satisfies FieldSchemas<PodError>)
     .optional(),
   ignoredPeers: z.array(zText).optional(),
+  configured: z.object({ name: zText, peerUrl: zText.optional() }).optional(),
   apiServer: clientProbe.optional(),
   ownClient: clientProbe.optional(),
 } satisfies FieldSchemas<LocalNode>);

@@ -145,6 +145,10 @@ export const logPatterns: readonly LogPattern[] = [
     explains: peerLoss,
     title: 'cluster id mismatch',
     regex: /cluster id mismatch/i,
+    describe: (_, { fields }) => {
+      const [own, other] = [fields['local-member-cluster-id'], fields['remote-peer-cluster-id']];
+      return own && other ? `cluster id mismatch: this member is in ${own}, and a peer in ${other}` : undefined;
+    },
     severity: 'critical',
     advice: 'cluster-mismatch',
   },

@@ -2,6 +2,7 @@ import { parseUrlHost } from '../../util/address.ts';
 import { joinNames } from '../../util/format.ts';
 import { formatDay, formatIsoTime } from '../../util/time.ts';
 import { getMemberLabel } from './access.ts';
+import { isLoopbackUrl } from './client-urls.ts';
 import { certificateUsages, type PeerCertificate } from './peer-port-sample.ts';
 import type { MemberSample } from './sample.ts';
 
@@ -25,6 +26,18 @@ export const isSelfSigned = ({ subject, issuer, isOfOurCa }: PeerCertificate): b
 export function findPeerCertificate({ peerTls, peerPort }: MemberSample): PeerCertificate | undefined {
   const certificate = (peerTls && peerPort && peerPort.at > peerTls.at && peerPort.certificate) || peerTls?.certificate;
   return certificate && !isSelfSigned(certificate) ? certificate : undefined;
+}
+
+/** Returns the only other member for whose address the certificate at this member's peer URL is valid instead. */
+export function findCertificateOwner(member: MemberSample, members: readonly MemberSample[]): MemberSample | undefined {
+  const certificate = findPeerCertificate(member);
+  if (certificate === undefined || certificate.fitsHost) return undefined;
+  const hosts = ({ peerUrls }: MemberSample) =>
+    peerUrls.flatMap((url) => (isLoopbackUrl(url) ? [] : (parseUrlHost(url) ?? [])));
+  const owners = members.filter(
+    (other) => other.id !== member.id && hosts(other).some((host) => certificate.names.includes(host)),
+  );
+  return owners.length === 1 ? owners[0] : undefined;
 }
 
 /** Why a new peer connection of a running member would fail at the time `at`. Its open connections keep working. */
@@ -86,7 +99,7 @@ export function findCertificateFaults(
 
 const loadFault: CertificateFault = {
   kind: 'load',
-  summary: 'probably cannot be loaded',
+  summary: 'is not served',
   detail:
     'the peer port reports a TLS internal error, as etcd does if the certificate or key is missing or they do not match',
   requirement: 'with a matching key that etcd can read',

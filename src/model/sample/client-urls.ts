@@ -5,7 +5,10 @@ type MemberUrls = Pick<MemberSample, 'clientUrls' | 'peerUrls'>;
 
 export const privatePortText = 'it serves clients only on its own host';
 
-export const isLoopbackUrl = (url: string): boolean => isLoopback(parseUrlHost(url) ?? '');
+export const isSocketUrl = (url: string): boolean => /^unixs?:/.test(url);
+
+/** Whether only the member's own host can use the URL. */
+export const isLoopbackUrl = (url: string): boolean => isSocketUrl(url) || isLoopback(parseUrlHost(url) ?? '');
 
 /** Whether all client URLs are like localhost or 0.0.0.0, although a peer URL has a routable address. */
 export const advertisesLoopback = ({ clientUrls, peerUrls }: MemberUrls): boolean =>

@@ -73,6 +73,8 @@ export type LoggedWarning = LoggedAdvice & {
   readonly title?: string | undefined;
   /** Undefined if the checks measure the same problem, or if the line is only context. */
   readonly finding?: WarningFinding | undefined;
+  /** The member at whose peer URL another cluster responds, and the ID of that cluster. */
+  readonly foreignPeer?: { readonly id: string; readonly clusterId: string } | undefined;
 };
 
 /** How `diagnose logs` classifies a warning, and how it is spread over time. */

@@ -66,6 +66,8 @@ export const errorCodes = [
   // A plain-text connection was closed before any response, which a TLS server also does.
   'maybe-tls',
   'grpc-only',
+  // The endpoint is etcd's gRPC proxy, whose member list has only the proxy.
+  'grpc-proxy',
   'other-member',
   'tunnel-opening',
   // The member cannot be queried, and the others have no connection to it. It is down or partitioned.
@@ -219,6 +221,8 @@ export type MemberSample = {
   readonly servingCertNotAfter?: number | undefined;
   /** That certificate's common name, or '' if it has none. */
   readonly servingCertName?: string | undefined;
+  /** The other member that responds at a client URL that only this member advertises. */
+  readonly responderId?: string | undefined;
   /** Undefined if the command line is unknown or inconclusive. */
   readonly flags?: StartFlags | undefined;
   readonly witness?: Witness | undefined;
@@ -353,6 +357,8 @@ export type LocalNode = {
   readonly podError?: PodError | undefined;
   /** The other members in its `--initial-cluster`, if its cluster was created without them and has one member. */
   readonly ignoredPeers?: readonly string[] | undefined;
+  /** The name and the peer URL in its settings. */
+  readonly configured?: { readonly name: string; readonly peerUrl?: string | undefined } | undefined;
   /** The result of a connection with the API server's endpoints and credentials, if it was conclusive. */
   readonly apiServer?: ClientProbe | undefined;
   /** The TLS error of the credentials that discovery found on this host. */

@@ -70,7 +70,7 @@ describe('a pod that the kubelet keeps stopping', () => {
       4: makeStartLines(5),
     });
     const { headline, steps } = await createPodHost(files).poll(makeRunningMember('c', 5));
-    expect(headline).toMatch(/^c keeps being stopped.*liveness probe/);
+    expect(headline).toMatch(/^c keeps being stopped.*health checks failed/);
     expect(steps.join()).not.toContain('cgroup');
   });
 
@@ -105,7 +105,7 @@ test('a loop without any logged exit is still reported', async () => {
 });
 
 test.each([
-  ['Error', 'c was killed: it probably fails its liveness probe.'],
+  ['Error', 'c was killed: SIGKILL, without an OOM.'],
   ['OOMKilled', 'c exited: OOM killed.'],
 ])('a container that was killed with the reason %s', async (reason, headline) => {
   const host = createPodHost({ ...toFiles({ 0: makeStartLines(9000) }), ...makeKilledContainer(5, reason) });
@@ -125,7 +125,7 @@ test('a kill by the probe ranks above the slow requests and the client exit befo
   const evidence = await runToEnd(readLogEvidence({ location, log: {}, signal: new AbortController().signal }));
   const rows = buildLogRows(evidence ?? expect.fail('not read'), Date.now(), []);
   expect(rows.map(({ severity }) => severity)).toContain('critical');
-  expect(rows[0]?.description).toMatch(/^etcd was killed without an OOM, probably by its liveness probe/);
+  expect(rows[0]?.description).toMatch(/^etcd was killed without an OOM/);
 });
 
 test('a new log file is read at once, however long etcd has been down', async () => {

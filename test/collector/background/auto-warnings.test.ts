@@ -32,7 +32,7 @@ describe('a warning that a serving member keeps repeating', () => {
       'c: etcd rejects a client at 127.0.0.1: certificate signed by unknown authority',
       /CA that etcd does not trust/,
     ],
-    [['request cluster ID mismatch', {}] as const, 'UNHEALTHY', 'c: cluster id mismatch', /another cluster/],
+    [['request cluster ID mismatch', {}] as const, 'UNHEALTHY', 'c: cluster id mismatch', /different clusters/],
     [
       ['failed to apply request', { error: 'auth: user name is empty' }] as const,
       'DEGRADED',

@@ -41,3 +41,17 @@ test('ignores a file that is not visible, and the API server of another etcd', (
   expect(find('kubeadm', kubeadm)).toBeUndefined();
   expect(find('kubespray-events', { ...kubeadm, ...cert }, 2383)).toBeUndefined();
 });
+
+const withFlag = (flag: string) => ({
+  '/etc/kubernetes/manifests/kube-apiserver.yaml': manifest.replace('client.crt"', `client.crt","${flag}"`),
+  ...cert,
+});
+
+test('adds up a repeated --etcd-servers', () => {
+  const files = withFlag('--etcd-servers=https://127.0.0.1:2383');
+  for (const port of [2379, 2383]) expect(find('kubespray-events', files, port)).toBe('/etc/pki/client.crt');
+});
+
+test('ignores flags with a variable, whose value only the kubelet knows', () => {
+  expect(find('kubeadm', withFlag('--etcd-servers=https://$(HOST_IP):2379'))).toBeUndefined();
+});

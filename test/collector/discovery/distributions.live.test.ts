@@ -93,12 +93,15 @@ describe('while the local member does not respond', () => {
     expect(findings).toContainEqual(expect.objectContaining({ check: 'member-down', subject: names[0] }));
   });
 
-  test('the peers are not used with --no-expand, or if they do not list the local member', async () => {
+  test('the peers are not used with --no-expand, or if they list no configured member', async () => {
     const { hostRoot, local } = stopAfterTest(await startFromConfigFiles(data));
     if (local !== undefined) await killChild(local);
     expect((await report(hostRoot, '--no-expand')).members).toEqual([]);
     const config = join(hostRoot, data, 'server/db/etcd/config');
-    writeFileSync(config, readFileSync(config, 'utf8').replace('cp-1=https://127.78.0.11', 'cp-1=https://127.78.0.99'));
+    const moved = readFileSync(config, 'utf8').replace('cp-1=https://127.78.0.11', 'cp-1=https://127.78.0.99');
+    writeFileSync(config, moved);
+    expect((await report(hostRoot)).members).toHaveLength(3);
+    writeFileSync(config, moved.replace(/cp-([23])=/g, 'old-$1='));
     expect((await report(hostRoot)).members).toEqual([]);
   });
 });

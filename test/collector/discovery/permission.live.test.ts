@@ -62,7 +62,7 @@ test.each([
 test('check reports unreadable files and its fallback', async () => {
   const root = await writeHostTree('rke2');
   chmodSync(join(root, 'var/lib/rancher/rke2/server'), 0);
-  const args = ['check', '-w', '0.5', '--command-timeout', '1s', '--host-root', root];
+  const args = ['check', '-v', '-w', '0.5', '--command-timeout', '1s', '--host-root', root];
   const { stdout } = runAsNobody(args);
   chmodSync(join(root, 'var/lib/rancher/rke2/server'), 0o700);
   expect(stdout).toMatch(/^UNKNOWN.*\nRun as root/);
@@ -79,7 +79,7 @@ test.each([
   chmodSync(join(root, closed), 0);
   const found = runAsNobody(['discover', '--host-root', root]);
   const flags = ['-w', '0.5', '--command-timeout', '1s', '--host-root', root];
-  const [text, json] = [[], ['-o', 'json']].map((more) => runAsNobody(['check', ...flags, ...more]).stdout);
+  const [text, json] = [['-v'], ['-o', 'json']].map((more) => runAsNobody(['check', ...flags, ...more]).stdout);
   chmodSync(join(root, closed), 0o600);
   expect(found.status).toBe(0);
   const expectedMessage = `${what} ${join(root, closed)} cannot be read: permission denied (run as root)`;

@@ -96,9 +96,9 @@ describe('on a node', () => {
     await retryUntilPassing(async () => {
       const { text } = await checkText(...onNode(), '--no-kubeconfig', '--daemon-port', '0', '--config', config);
       expect(text).toMatch(
-        /^HEALTHY.* INFO cp-1, cp-2, cp-3: no metrics: not exposed to this host \[metrics-unavailable\] (?!do )/,
+        /^HEALTHY.* For the metrics of cp-1, cp-2 and cp-3, run etcdoc serve there, or set etcd-exp/,
       );
-      expect(text).toContain('run etcdoc serve there, or set etcd-expose-metrics: true.');
+      expect(text).toContain('[metrics-unavailable]');
       expect(text).not.toMatch(/refused|0a1b2c3d/);
     });
   });

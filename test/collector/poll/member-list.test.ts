@@ -64,8 +64,51 @@ test.each([
   const client = (endpoint: string) => (endpoint === 'http://a:2379' ? voter : learner) as unknown as EtcdClient;
   const cluster = createKnownCluster(['http://local:2379'], true);
   const query = { client, cluster, deadlineAt: performance.now() + 5_000, localName: 'local' };
-  await findCluster(['http://local:2379'], query, { endpoints: ['http://a:2379'], localPeerUrl: 'http://local:2380' });
+  await findCluster(['http://local:2379'], query, {
+    endpoints: ['http://a:2379'],
+    localPeerUrl: 'http://local:2380',
+    members: [],
+  });
   expect([cluster.clusterId(), cluster.members().map(({ name }) => name)]).toEqual(['7', names]);
+});
+
+test.each([
+  ['the name and the peer URL of a configured member', 'a', '7'],
+  ['only its address', 'other', undefined],
+])('a member list without the local member, but with %s', async (_, name, clusterId) => {
+  const members = [{ id: 'a', name, peerUrls: ['http://a:2380'], clientUrls: ['http://a:2379'], learner: false }];
+  const voter = { memberList: async () => ({ from: { clusterId: '7', memberId: 'a' }, members }) };
+  const down = { memberList: () => Promise.reject(new EtcdError('refused', 'connection refused')) };
+  const client = (endpoint: string) => (endpoint === 'http://a:2379' ? voter : down) as unknown as EtcdClient;
+  const cluster = createKnownCluster(['http://local:2379'], true);
+  await findCluster(
+    ['http://local:2379'],
+    { client, cluster, deadlineAt: performance.now() + 5_000 },
+    {
+      endpoints: ['http://a:2379'],
+      localPeerUrl: 'http://local:2380',
+      members: [{ name: 'a', peerUrl: 'http://a:2380' }],
+    },
+  );
+  expect(cluster.clusterId()).toBe(clusterId);
+  expect(cluster.listUnassigned().map(({ endpoint }) => endpoint)).toEqual(['http://local:2379']);
+});
+
+test('names the member that responds at an address that only another member advertises', () => {
+  const toMember = (id: string, host: string) => ({
+    id,
+    name: id,
+    peerUrls: [],
+    clientUrls: [`http://${host}:2379`],
+    learner: false,
+  });
+  const members = [toMember('a', 'floating'), toMember('b', 'b'), toMember('c', 'balancer'), toMember('d', 'balancer')];
+  const cluster = createKnownCluster(['http://b:2379'], true);
+  cluster.recordMemberList('7', members);
+  for (const host of ['b', 'floating', 'balancer'])
+    cluster.recordResponse(`http://${host}:2379`, { clusterId: '7', memberId: 'b' });
+  cluster.selectCluster();
+  expect(members.map(cluster.findResponder)).toEqual(['b', undefined, undefined, undefined]);
 });
 
 test('waits for an unresponsive endpoint only if no member list includes it', () => {

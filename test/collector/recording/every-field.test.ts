@@ -174,6 +174,7 @@ const sample: EveryField<ClusterSample> = {
       announcedIndex: 12,
       leaseClock: { ms: 1_759_000_000_000, at: 1_759_999_999_000 },
       servingCertName: 'etcd-server',
+      responderId: 'b2',
       servingCertNotAfter: 1_790_000_000_000,
       peerTls: {
         at: peerPort.at,
@@ -275,6 +276,7 @@ const sample: EveryField<ClusterSample> = {
     apiServer: clientProbe,
     podError: { text: 'failed to get sandbox image', at: 1, logFile: '/kubelet.log' },
     ignoredPeers: ['cp-2'],
+    configured: { name: 'cp-1', peerUrl: 'https://10.0.0.1:2380' },
     ownClient: clientProbe,
   },
   diagnostics: {
@@ -385,6 +387,7 @@ const sample: EveryField<ClusterSample> = {
           lastAt: 2,
           periods: 3,
         },
+        foreignPeer: { id: 'b2', clusterId: 'c7' },
       },
     ],
     starts: [

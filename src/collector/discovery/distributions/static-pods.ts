@@ -179,7 +179,9 @@ export function readApiServerClient(host: HostFiles, manifest: string): ApiServe
       .map((role) => flags[`etcd-${role}file`])
       .map((path) => (path ? toHostPath(path) : undefined));
     const endpoints = parseClientEndpoints(flags['etcd-servers'], (ca ?? cert) !== undefined);
-    if (endpoints.length > 0) return { endpoints, ca, cert, key };
+    // Only the kubelet or a shell knows the value of a variable.
+    const hasVariable = [ca, cert, key, flags['etcd-servers']].some((value) => value?.includes('$'));
+    if (endpoints.length > 0 && !hasVariable) return { endpoints, ca, cert, key };
   }
   return undefined;
 }

@@ -21,10 +21,12 @@ export type SystemdUnit = {
   readonly user?: string | undefined;
   /** The environment files that were read. */
   readonly environmentFiles: readonly string[];
-  /** The first required environment file that does not exist, as written in the unit. */
+  /** The first required environment file that does not exist. */
   readonly missingFile?: string | undefined;
   /** The first file that we lack permission to read. */
   readonly deniedFile?: string | undefined;
+  /** A value still has a specifier, such as `%d`, that only systemd can expand. */
+  readonly hasUnknownSpecifier: boolean;
 };
 
 /** Variables and the file that sets them. Unlike a unit, an environment file is read again at each start. */
@@ -55,24 +57,29 @@ export function readUnit(host: HostFiles, requestedName: string, withDropIns = t
     });
   const settings = parseServiceSection(readFiles([path, ...dropIns]));
   const specifiers = createSpecifiers(host, name, path);
-  const expand = (text: string) => expandSpecifiers(text, specifiers) ?? [];
+  let hasUnknownSpecifier = false;
+  const expand = (text: string) =>
+    text.replace(/%([%A-Za-z])/g, (whole, letter: string) => {
+      const value = specifiers(letter);
+      hasUnknownSpecifier ||= value === undefined;
+      return value ?? whole;
+    });
   const getValues = (key: string) => settings.get(key)?.map(({ value }) => value) ?? [];
 
   const inlineSources = (settings.get('Environment') ?? []).flatMap(({ file, value }) =>
     splitUnitValue(value, true)
-      .flatMap(expand)
+      .map(expand)
       .flatMap(parseVariable)
       .map((variables) => ({ file, variables, isEnvFile: false })),
   );
-  const expandFiles = (value: string) =>
-    [expand(value.replace(/^-/, ''))].flat().flatMap((pattern) => globHostFiles(host, pattern));
+  const expandFiles = (value: string) => globHostFiles(host, expand(value.replace(/^-/, '')));
   const files = getValues('EnvironmentFile').flatMap(expandFiles);
   const read = readFiles(files);
   const fileSources = read.map(({ file, text }) => ({ file, variables: parseUnitEnvFile(text), isEnvFile: true }));
   const variableSources = [...inlineSources, ...fileSources];
   const environment = Object.assign({}, ...variableSources.map(({ variables }) => variables)) as Record<string, string>;
   const { value: line = '', file = path } = settings.get('ExecStart')?.at(-1) ?? {};
-  const directory = getValues('WorkingDirectory').flatMap(expand).at(-1)?.replace(/^-/, '');
+  const directory = getValues('WorkingDirectory').map(expand).at(-1)?.replace(/^-/, '');
   const parse = (command: string) => parseExecStart(command, { expand, environment });
   return {
     name,
@@ -84,12 +91,13 @@ export function readUnit(host: HostFiles, requestedName: string, withDropIns = t
     programs: [...getValues('ExecStartPre'), line].flatMap((command) => listPrograms(parse(command))),
     environment,
     workingDir: directory?.startsWith('/') ? directory : '/',
-    user: getValues('DynamicUser').length > 0 ? undefined : getValues('User').flatMap(expand).at(-1),
+    user: getValues('DynamicUser').length > 0 ? undefined : getValues('User').map(expand).at(-1),
     environmentFiles: read.map(({ file }) => file),
-    missingFile: getValues('EnvironmentFile').find(
-      (value) => !value.startsWith('-') && !expandFiles(value).some((file) => existsOnHost(host, file)),
-    ),
+    missingFile: getValues('EnvironmentFile')
+      .map(expand)
+      .find((value) => !value.startsWith('-') && !expandFiles(value).some((file) => existsOnHost(host, file))),
     deniedFile: denied[0],
+    hasUnknownSpecifier,
   };
 }
 
@@ -243,17 +251,6 @@ function createSpecifiers(host: HostFiles, name: string, path: string): Specifie
     const value = Object.hasOwn(values, letter) ? values[letter] : undefined;
     return typeof value === 'function' ? value() : value;
   };
-}
-
-/** Returns undefined if any specifier is unknown. */
-function expandSpecifiers(text: string, specifiers: Specifiers): string | undefined {
-  let isKnown = true;
-  const replaced = text.replace(/%([%A-Za-z])/g, (_, letter: string) => {
-    const value = specifiers(letter);
-    isKnown &&= value !== undefined;
-    return value ?? '';
-  });
-  return isKnown ? replaced : undefined;
 }
 
 /** In unit names, `-` encodes a slash and `\x2d` a byte. */

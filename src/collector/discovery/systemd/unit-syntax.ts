@@ -77,8 +77,8 @@ const unescapeText = (text: string): string =>
   });
 
 type CommandContext = {
-  /** Expands the specifiers in a text. Returns an empty list if one is unknown. */
-  readonly expand: (text: string) => string | readonly string[];
+  /** Expands the specifiers in a text. */
+  readonly expand: (text: string) => string;
   readonly environment: Readonly<Record<string, string>>;
 };
 
@@ -88,7 +88,7 @@ export function parseExecStart(line: string, { expand, environment }: CommandCon
   const rawWords = splitRawWords(command);
   const end = rawWords.indexOf(';');
   const firstCommand = rawWords.slice(0, end < 0 ? undefined : end);
-  const unquoted = firstCommand.flatMap((word) => expand(word === '\\;' ? ';' : unquoteWord(word)));
+  const unquoted = firstCommand.map((word) => expand(word === '\\;' ? ';' : unquoteWord(word)));
   // With the `@` prefix, the second word is the process's argv[0].
   const words = prefixes.includes('@') ? unquoted.toSpliced(1, 1) : unquoted;
   const args = prefixes.includes(':') ? words : words.flatMap((word) => expandVariables(word, environment));

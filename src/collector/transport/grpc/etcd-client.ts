@@ -1,9 +1,11 @@
 import type { X509Certificate } from 'node:crypto';
 import { Code, ConnectError } from '@connectrpc/connect';
 import { knownAlarms } from '../../../model/sample/alarms.ts';
+import { isSocketUrl } from '../../../model/sample/client-urls.ts';
 import type { StatusSample } from '../../../model/sample/sample.ts';
 import { shorten, shortenAll } from '../../../text/shorten.ts';
 import { memoizeRecent } from '../../../util/collections.ts';
+import { EtcdError } from '../etcd-error.ts';
 import { StalledConnectionError, sendHedged } from '../hedged-request.ts';
 import type { KeyWrite } from '../key-write.ts';
 import { readCommonName } from '../tls-errors.ts';
@@ -11,7 +13,7 @@ import { callStatus } from './caller.ts';
 import type { KeyValue, Member, StatusResponse, WatchResponse } from './gen/etcd_pb.ts';
 import type { GrpcCall } from './grpc-call.ts';
 import { createMemberCaller, type MemberCaller, type MemberContext } from './member-caller.ts';
-import { toHexId, toResponder } from './responder.ts';
+import { type Responder, toHexId, toResponder } from './responder.ts';
 import { type KeyRange, type RangeRequest, rpcs } from './rpcs.ts';
 
 /** An entry of the member list. The ID is lowercase hex. */
@@ -63,7 +65,7 @@ export function createEtcdClient(endpoint: string, context: MemberContext) {
     },
     memberList: async (deadlineMs: number, signal?: AbortSignal) => {
       const { message } = await send(rpcs.memberList, deadlineMs, signal);
-      return { from: toResponder(message.header), members: message.members.map(toListedMember) };
+      return toMemberList(toResponder(message.header), message.members);
     },
     /** Returns alarms in the format of Status.errors. The request goes through raft, so never poll it. */
     alarmList: async (deadlineMs: number, signal?: AbortSignal): Promise<readonly string[]> => {
@@ -199,9 +201,20 @@ function toStatusSample(response: StatusResponse, rttSeconds: number, connectedM
   };
 }
 
+/** Every member list passes through here, so the rest of etcdoc can rely on its IDs and URLs. */
+function toMemberList(from: Responder, members: readonly Member[]) {
+  if (members.some(({ ID }) => ID === 0n) || from.clusterId === '0')
+    throw new EtcdError('address', 'it is a gRPC proxy, which hides the members', {
+      code: 'grpc-proxy',
+    });
+  return { from, members: members.map(toListedMember) };
+}
+
 function toListedMember(member: Member): ListedMember {
   const { name, peerURLs, clientURLs, isLearner } = member;
-  const urls = { peerUrls: shortenAll(peerURLs), clientUrls: shortenAll(clientURLs) };
+  // A member without any client URL would seem never to have joined.
+  const network = clientURLs.filter((url) => !isSocketUrl(url));
+  const urls = { peerUrls: shortenAll(peerURLs), clientUrls: shortenAll(network.length > 0 ? network : clientURLs) };
   return { id: toHexId(member.ID) ?? '0', name: shorten(name), ...urls, learner: isLearner };
 }
 

@@ -33,7 +33,7 @@ export const clusterMismatch: CauseDefinition = {
           : explainForeignEndpoint(context, finding, other, isCertain);
       }),
       ...listDiagnosableMembers(context)
-        .filter(isAddressTakenOver)
+        .filter((member) => isAddressTakenOver(member) || findLoggedCluster(context, member) !== undefined)
         .map((member) => {
           const other = others.find(({ expectedMember }) => expectedMember?.id === member.id);
           return explainDisplacedMember(context, member, other, isCertain);
@@ -41,6 +41,12 @@ export const clusterMismatch: CauseDefinition = {
     ];
   },
 };
+
+/** A member that serves no clients of other hosts shows its cluster only to its peers, which log it. */
+const findLoggedCluster = ({ moment }: CauseContext, { id, access, role }: MemberView): string | undefined =>
+  access === 'down' && role !== 'unstarted'
+    ? moment.sample.diagnostics?.warnings?.find(({ foreignPeer }) => foreignPeer?.id === id)?.foreignPeer?.clusterId
+    : undefined;
 
 const dontChangeAnything = 'remove a member or change a data directory until you know which cluster is in use';
 
@@ -82,7 +88,7 @@ function explainForeignEndpoint(
     support: [finding],
     consequences: isOnlyMissingVoter ? ['quorum-margin', 'quorum-lost', 'no-leader', 'even-members'] : [],
     evidence: [
-      expectedMember && 'it was started with --initial-cluster-state new',
+      expectedMember && 'this happens if it starts with --initial-cluster-state new',
       details && `the other cluster: ${formatClusterSize(details)}`,
       details ? detail(finding.text) : finding.text,
       expectedMember === undefined &&
@@ -101,7 +107,7 @@ function explainForeignEndpoint(
   };
 }
 
-/** An existing member now responds as another cluster, so its data directory was emptied or replaced. */
+/** Another cluster responds at the address of a member that ran before. */
 function explainDisplacedMember(
   context: CauseContext,
   member: MemberView,
@@ -109,20 +115,20 @@ function explainDisplacedMember(
   isCertain: boolean,
 ): PossibleCause {
   const { details } = other ?? {};
+  const otherId = details?.id ?? findLoggedCluster(context, member);
   const { healthy, needed } = context.view.quorum;
   const isEmpty = isCertain && details !== undefined && isNeverWritten(details);
   return {
     about: member,
     confidence: 'high',
-    headline: `${member.label} is running as a separate cluster.`,
+    headline: `A separate cluster responds at the address of ${member.label}.`,
+    brief: `${member.label}: a separate cluster responds`,
     holdsVoters: true,
     support: getFindings(context, ['member-down'], member.id),
-    consequences: ['cluster-mismatch', 'quorum-margin', 'peer-disconnected'],
+    consequences: ['cluster-mismatch', 'quorum-margin', 'peer-disconnected', 'address-unknown'],
     evidence: [
-      details && isNeverWritten(details)
-        ? 'it was started without its data directory'
-        : 'it was restored alone, or started without its data directory',
-      member.sample.statusError?.text,
+      `this cluster is ${context.view.clusterId}, and ${otherId === undefined ? member.sample.statusError?.text : `the one at that address is ${otherId}`}`,
+      'this happens if a member is restored alone, or starts without its data directory',
       details && `the other cluster: ${formatClusterSize(details)}`,
     ],
     against: 'not down: it responds with a different cluster id',

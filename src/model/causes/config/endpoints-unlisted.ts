@@ -1,4 +1,5 @@
 import { parseUrlHost } from '../../../util/address.ts';
+import { joinLabels } from '../../../util/format.ts';
 import { quoteShellArg } from '../../../util/strings.ts';
 import {
   areAllOnUnstartedHosts,
@@ -13,6 +14,7 @@ import type { EndpointSample } from '../../sample/sample.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type CauseContext, type CauseDefinition, detail, type PossibleCause } from '../cause-definition.ts';
 import { getFindings, pickLeaderOrVoter } from '../evidence.ts';
+import { toLocalHost } from '../local/local-evidence.ts';
 import { adviseMemberAdd } from '../members/join-steps.ts';
 
 /** No member responds at some configured endpoints. Either the list is wrong or the cluster has dropped members. */
@@ -36,7 +38,12 @@ export const endpointsUnlisted: CauseDefinition = {
       view.quorum.voters === 1 && voter?.role === 'leader' && possibleMembers.length > 1
         ? explainSoleVoter(context, voter, unlisted)
         : explainWrongList(context, voter, unlisted);
-    return { confidence: 'high', support, consequences: ['force-new-cluster'], ...explanation };
+    return {
+      confidence: 'high',
+      support,
+      consequences: ['force-new-cluster'],
+      ...(explainLocalMember(context, unlisted) ?? explanation),
+    };
   },
 };
 
@@ -44,6 +51,23 @@ type Explanation = Pick<
   PossibleCause,
   'headline' | 'brief' | 'effect' | 'evidence' | 'steps' | 'dont' | 'besideReason'
 >;
+
+/** The only endpoint is that of the etcd on this host, whose configured peers do not list it. */
+function explainLocalMember(context: CauseContext, unlisted: readonly EndpointSample[]): Explanation | undefined {
+  const { view, moment } = context;
+  const { name, peerUrl } = moment.sample.localNode?.configured ?? {};
+  if (name === undefined || unlisted.length !== view.explicitEndpoints?.length) return undefined;
+  const evidence = [`its peers list only ${joinLabels(view.members)}`, ...listErrors(unlisted).map(detail)];
+  return {
+    headline: `${name}, the member on this host, is not in the member list.`,
+    besideReason: () => ({ evidence, steps: [] }),
+    evidence,
+    steps: [
+      context.commands.logs(toLocalHost(undefined)),
+      adviseMemberAdd(context, 'if it should be a member', name, peerUrl ? [peerUrl] : []),
+    ],
+  };
+}
 
 function explainWrongList(
   { view, commands }: CauseContext,
@@ -81,9 +105,9 @@ function explainSoleVoter(context: CauseContext, voter: MemberView, unlisted: re
     evidence: [
       voter.sample.flags?.forcesNewCluster
         ? `${label} was started with --force-new-cluster`
-        : `${label} was possibly started with --force-new-cluster, or restored from a snapshot`,
+        : '--force-new-cluster and the restore of a snapshot each leave one member',
       ...listErrors(unlisted),
-      'or the other members were removed and the endpoint list is out of date',
+      'the endpoint list can also be out of date',
     ],
     steps: [
       commands.findSetting(`on ${label}`, forcingSettings, 'also check its unit') ??

@@ -28,8 +28,7 @@ function explainSplit(context: CauseContext, nodes: readonly MemberlessNode[]): 
   const { members } = context.view;
   return {
     confidence: 'medium',
-    headline: `etcd is probably split: ${names} ${plural(nodes, 'runs', 'run')} etcd outside this cluster.`,
-    brief: 'etcd is probably split',
+    headline: `${names} ${plural(nodes, 'runs', 'run')} etcd outside this cluster.`,
     effect: 'API servers on the two sides can see different data.',
     dont: 'change a data directory or remove a member until you know which side has the data to keep',
     consequences: ['force-new-cluster', 'even-members'],

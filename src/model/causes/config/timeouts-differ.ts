@@ -57,7 +57,7 @@ function describeLosses(
     about: getSoleMember(losing),
     confidence: isCertain ? 'high' : 'low',
     title: isCertain ? undefined : 'network or timeouts',
-    headline: `${brief}: ${isCertain ? 'the timeouts differ' : 'possibly an unstable link, or unequal timeouts'}.`,
+    headline: `${brief}${isCertain ? ': the timeouts differ' : ''}.`,
     effect: `Reads and writes work. Requests through ${names} stall at each loss.`,
     support,
     consequences: [

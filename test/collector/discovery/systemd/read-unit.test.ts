@@ -5,6 +5,7 @@ import * as fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import { writeHostFile } from '../../../../lab/hosts/write-host.ts';
 import { openHost } from '../../../../src/collector/discovery/host-files.ts';
+import { readUnitLaunch } from '../../../../src/collector/discovery/next-start.ts';
 import { isUnitMasked, readUnit } from '../../../../src/collector/discovery/systemd/read-unit.ts';
 import { parseUnitEnvFile, splitUnitValue } from '../../../../src/collector/discovery/systemd/unit-syntax.ts';
 import { arbitraryUnitFiles } from './unit-arbitraries.ts';
@@ -45,6 +46,16 @@ describe('command arguments', () => {
   ])('%s', (_, text, words) => {
     writeFiles({ [`${adminDirectory}/etcd.service`]: buildService(text) });
     expect(read()?.args).toEqual(['/usr/bin/etcd', ...words]);
+  });
+
+  test('keep a specifier that only systemd can expand, and the launch is then incomplete', () => {
+    const isComplete = (words: string) => {
+      writeFiles({ [`${adminDirectory}/etcd.service`]: buildService(words) });
+      return readUnitLaunch(openHost(root), 'etcd.service')?.isComplete;
+    };
+    expect(isComplete('--cert-file=%E/server.crt')).toBe(true);
+    expect(isComplete('--cert-file=%d/server.crt')).toBe(false);
+    expect(read()?.args).toEqual(['/usr/bin/etcd', '--cert-file=%d/server.crt']);
   });
 
   test('are taken from the script for a shell script', () => {

@@ -236,3 +236,25 @@ describe('a token', () => {
     expect(server.calls.length).toBeLessThanOrEqual(4);
   });
 });
+
+describe('the member list', () => {
+  async function listMembers(id: bigint, ...clientUrls: string[]) {
+    const member = encodeMessage([[1, id], ...clientUrls.map((url) => [4, url] as const)]);
+    const message = encodeMessage([
+      [1, header],
+      [2, member],
+    ]);
+    const server = await startServer({ 'Cluster/MemberList': { message } });
+    return (await openClient(server.url).memberList(10_000)).members;
+  }
+
+  test('drops a Unix socket, unless the member has no other client URL', async () => {
+    const [socket, network] = ['unix:///run/etcd.sock', 'https://a:2379'];
+    expect(await listMembers(1n, socket, network)).toMatchObject([{ clientUrls: [network] }]);
+    expect(await listMembers(1n, socket)).toMatchObject([{ clientUrls: [socket] }]);
+  });
+
+  test('of a gRPC proxy, whose members have no ID, is rejected', async () => {
+    await expect(listMembers(0n, 'http://proxy:23790')).rejects.toThrow('gRPC proxy');
+  });
+});
