@@ -81,7 +81,7 @@ export const dataFaults = {
       await restoreSnapshot(cluster, older);
       return { recover: () => restoreSnapshot(cluster, newest) };
     },
-    headline: () => /^UNHEALTHY The revision dropped from 171 to 21: an older snapshot was restored/,
+    headline: () => /^UNHEALTHY The revision dropped from 171 to 21/,
     // The members are unreachable during the restore, and come back with a new cluster ID.
     expected: { cause: 'went-back', precededBy: ['no-answer', 'quorum-lost', 'cluster-mismatch'] },
   },

@@ -56,7 +56,7 @@ spec:
           expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="even-members", severity=~"warning|critical"}) > 0
           annotations:
             summary: 'etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, {{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "summary" }}{{ else }}{{ $labels.member }}: the number of voters is even.{{ end }}'
-            description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Add a member to get an odd number of voters. Or remove one: a permanently lost member if there is one, otherwise only while all are healthy.{{ end }}'
+            description: '{{ with printf "topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})" $labels.namespace $labels.cluster $labels.check $labels.member | query }}{{ . | first | label "step" }}{{ else }}Add a member to get an odd number of voters. With four or more, you can remove one instead: a permanently lost member if there is one, otherwise only while all are healthy.{{ end }}'
             runbook_url: '{{ with query "etcdoc_runbook_info" }}{{ . | sortByLabel "url" | first | label "url" }}{{ else }}docs/runbooks.md{{ end }}#membership'
         - alert: EtcdTooManyMembers
           expr: max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{check="too-many-members", severity=~"warning|critical"}) > 0

@@ -15,20 +15,16 @@ const knownMistakes: Readonly<Record<string, Readonly<Record<string, number>>>> 
   'oracle-wider/network': {
     'no-inbound: blames another member': 3,
     'replace: blames another member': 6,
-    'packet-loss: blames another member': 4,
+    'packet-loss: blames another member': 2,
     'packet-loss: misses the fault': 5,
     'packet-loss: sends the first step to the wrong member': 1,
     'packet-loss: allows a drain during the fault': 2,
   },
   'oracle-wider/network-retransmissions': {
-    'packet-loss: blames another member': 15,
-    'packet-loss: misses the fault': 1,
-    'packet-loss: sends the first step to the wrong member': 1,
     'replace: blames another member': 5,
   },
   'oracle-wider/pairs-five': {
     'planned-reboot: hides a planned reboot': 1,
-    'disk-40ms: blames another member': 1,
   },
   'oracle-wider/resources': {
     'fsync-stalls: misses the fault': 1,
@@ -42,7 +38,7 @@ const knownMistakes: Readonly<Record<string, Readonly<Record<string, number>>>> 
     'slow-disk: reports a fault that is over': 2,
   },
   'oracle/three-hosts': {
-    'slow-disk: allows a drain during the fault': 8,
+    'slow-disk: allows a drain during the fault': 4,
   },
   'oracle/three-hosts-leader-faults': {
     'peer-firewall: sends the first step to the wrong member': 2,

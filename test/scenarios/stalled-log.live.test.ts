@@ -29,7 +29,7 @@ test.each(clusters)(
     const hung = await pickFollower(cluster);
     lab.keep({ stop: await slowDownDisk(hung, 600_000) });
     await watched.expectView((view) => {
-      expect(findStalledCause(view, hung)?.brief).toContain('fdatasync');
+      expect(findStalledCause(view, hung)?.brief).toContain('no fsync completes');
       // The member also hangs for clients if its database has a pending write.
       expect(getHealthLabels(view)[hung.name]).toMatch(/^(STALLED|HUNG)$/);
       expect(view.quorum).toMatchObject({ state: 'ok', healthy: 2, canLose: 0 });

@@ -59,7 +59,7 @@ export type PossibleCause = {
   readonly evidence: readonly Optional<Detailed<string>>[];
   /** The alternative that was ruled out, such as "not a crash: ...". */
   readonly against?: string | undefined;
-  /** The symptom, such as "slow commits", if a saturated host CPU could produce it too. */
+  /** What is slow, such as "Commits", if a saturated host CPU could slow it too. */
   readonly cpuSymptom?: Optional<string>;
   /** Safest first. A disruptive step is shown only at high confidence. */
   readonly steps: readonly Optional<Detailed<Step | DisruptiveStep>>[];

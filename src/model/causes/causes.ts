@@ -24,6 +24,7 @@ import { neverStarted } from './members/never-started.ts';
 import { nodesCordoned, plannedReboot } from './members/node-maintenance.ts';
 import { restart, restartRisk } from './members/restart.ts';
 import { downgradeInProgress, upgradeInProgress } from './members/upgrade-downgrade.ts';
+import { addressTaken } from './network/address-taken.ts';
 import { addressUnknown } from './network/address-unknown.ts';
 import { clusterUnreachable } from './network/cluster-unreachable.ts';
 import { partition } from './network/partition.ts';
@@ -45,6 +46,7 @@ import { slowDisk } from './storage/slow-disk.ts';
 
 /** The order matters only for the documentation. `compareRanks` decides between causes. */
 export const causeDefinitions: readonly CauseDefinition[] = [
+  addressTaken,
   certificate,
   peerCertificate,
   peerNameUnresolved,

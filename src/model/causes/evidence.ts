@@ -48,7 +48,7 @@ export function getFindings(context: CauseContext, checks: readonly CheckId[], s
   );
 }
 
-/** Splits peers by whether their metrics show a connection to `id`. Since 3.5, a frozen peer counts as connected. */
+/** Splits peers by whether their metrics show a connection to `id`. A frozen peer can count as connected. */
 export function getPeerConnections({ view, moment }: CauseContext, id: string) {
   const connectedPeers: string[] = [];
   const disconnectedPeers: string[] = [];

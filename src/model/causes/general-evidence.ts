@@ -40,7 +40,7 @@ export function addGeneralEvidence(context: CauseContext, cause: PossibleCause):
     confidence: 'low',
     title,
     publicText: { title, step: steps[0] },
-    headline: `${brief}, which possibly causes the ${cause.cpuSymptom}.`,
+    headline: `${cause.cpuSymptom} are slow, and the host CPU of ${joinLabels(saturated)} is saturated.`,
     brief,
     effect: 'Reads and writes work, but can be slow.',
     against: undefined,

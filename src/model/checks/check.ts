@@ -173,7 +173,7 @@ export const sharedRemedies = {
   'leader-changes':
     'If nobody moved the leader, check its disk, its CPU and the peer network: late heartbeats cause elections.',
   'even-members':
-    'Add a member to get an odd number of voters. Or remove one: a permanently lost member if there is one, otherwise only while all are healthy.',
+    'Add a member to get an odd number of voters. With four or more, you can remove one instead: a permanently lost member if there is one, otherwise only while all are healthy.',
   'too-many-members':
     'Remove members one at a time until five or seven remain: permanently lost ones first, others only while all are healthy.',
   'client-url-without-tls': 'Use https in --advertise-client-urls and --listen-client-urls, then restart the member.',

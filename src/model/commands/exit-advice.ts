@@ -2,6 +2,7 @@ import { capitalize, quoteShellArg } from '../../util/strings.ts';
 import { isPresent, type Optional, onHost, type Step } from '../core/step.ts';
 import type { StartFault } from '../sample/local-node.ts';
 import type { ProbeEvidence } from '../sample/log-sample.ts';
+import type { LocalNode } from '../sample/sample.ts';
 
 /** The facts that make advice specific. A log file by itself has none of them. */
 type ExitDetails = {
@@ -13,6 +14,8 @@ type ExitDetails = {
   readonly flagsLocation?: string | undefined;
   readonly dataDir?: string | undefined;
   readonly walDir?: string | undefined;
+  /** The name and the peer URL in the member's settings. */
+  readonly configured?: LocalNode['configured'];
   /** The command that replaces this member. */
   readonly replacement?: Step | undefined;
 };
@@ -36,6 +39,9 @@ const locateSettings = ({ manifest, flagsLocation }: ExitDetails): string =>
   manifest ?? flagsLocation ?? "etcd's arguments, environment or config file";
 
 const run = ({ host }: ExitDetails, command: string, remark: string): Step => onHost(host ?? '', command, remark);
+
+const formatRescue = ({ configured }: ExitDetails): string =>
+  `etcdoc rescue member ${quoteShellArg(configured?.name ?? 'NAME')}`;
 
 const adviseInspect = (meaning: string, reason?: string): ExitAdvice => ({
   reason: () => reason,
@@ -159,10 +165,10 @@ const exitAdvice = {
     reason: () => 'its data directory is empty or outdated',
     meaning:
       'The member lost data that the cluster expects it to have: its data directory is new, different or an older copy. A restart does not fix that.',
-    steps: ({ replacement }) => [
+    steps: (details) => [
       'Find the original data directory: check --data-dir and unmounted volumes',
-      replacement ??
-        'If it is gone and the others have quorum, run etcdoc rescue member NAME on one of them. Without quorum, run etcdoc rescue quorum',
+      details.replacement ??
+        `If it is gone and the others have quorum, run ${formatRescue(details)} on one of them. Without quorum, run etcdoc rescue quorum`,
     ],
     coversRestart: true,
   },
@@ -170,8 +176,11 @@ const exitAdvice = {
     faultEffect: 'data',
     reason: () => 'it was removed from the cluster',
     meaning: 'This member was removed, or the cluster was recreated without it (--force-new-cluster or a restore).',
-    steps: () => [
-      onHost('to add it again, on a healthy member', 'etcdoc rescue member NAME --peer-url PEER_URL'),
+    steps: (details) => [
+      onHost(
+        'to add it again, on a healthy member',
+        `${formatRescue(details)} --peer-url ${quoteShellArg(details.configured?.peerUrl ?? 'PEER_URL')}`,
+      ),
       'Keep its old data directory until you are sure that the others have all data',
     ],
     coversRestart: true,
@@ -241,9 +250,7 @@ export function formatExitAdvice(id: ExitAdviceId): string {
 }
 
 export const describeProbe = (evidence: ProbeEvidence): string =>
-  evidence === 'failed-checks'
-    ? 'after failed health checks, probably by its liveness or startup probe'
-    : 'without an OOM, probably by its liveness probe';
+  evidence === 'failed-checks' ? 'after failed health checks' : 'without an OOM';
 
 function toSentence(step: Step): string {
   if (typeof step === 'string') return `${step}.`;

@@ -42,7 +42,7 @@ const logAdvice = {
   'no-space':
     'The database has reached its quota. etcd rejects writes until you compact, defragment and disarm the alarm.',
   'cluster-mismatch':
-    'A member of another cluster, or one with data from a former cluster, connects to the peer port. Check its data directory and --initial-cluster.',
+    'This member and a peer are in different clusters. Compare their member lists (etcdoc check on each host) before you change a data directory: either side can be the wrong one.',
   defrag:
     'A member serves no requests while it is defragmented. If nobody ran it by hand, look for a cron job or an operator, and schedule it for a quiet time.',
   'snapshot-failed':

@@ -112,3 +112,8 @@ test('only a certain cause advises a restart, a replacement or --without', () =>
   expect(disruptive.length).toBeGreaterThan(3);
   expect(disruptive.filter(({ confidence }) => confidence !== 'high').map(({ headline }) => headline)).toEqual([]);
 });
+
+test('no headline guesses', () => {
+  const headlines = printed.flatMap(({ found }) => found.flatMap(({ headline, brief = '' }) => [headline, brief]));
+  expect(headlines.filter((text) => /\b(?:probably|possibly|likely|perhaps|maybe)\b|\?/i.test(text))).toEqual([]);
+});

@@ -44,7 +44,7 @@ const reviewed: readonly (readonly [part: string, why: string])[] = [
   ['Only if its log shows none, stop it and replace it', 'a learner has a copy and no vote'],
   ['Only if the member is not needed, remove it', 'it never started, so that no data is there'],
   [
-    'Or remove one: a permanently lost member if there is one, otherwise only while all are healthy',
+    'remove one instead: a permanently lost member if there is one, otherwise only while all are healthy',
     'the rest keeps its quorum',
   ],
   ['first, others only while all are healthy', 'the rest keeps its quorum'],
@@ -138,7 +138,7 @@ const reviewed: readonly (readonly [part: string, why: string])[] = [
   ['Do not start or replace that member', warns],
   ['Test a restore on another host', 'on another host'],
   ['snapshot. A restore would lose them', noStep],
-  ['was possibly started with --force-new-cluster', noStep],
+  ['the restore of a snapshot each leave one member', noStep],
   ['grep -o force-new-cluster', 'it only looks'],
   ['--force-new-cluster can corrupt a member', warns],
   ['any user can delete keys and change users', noStep],

@@ -242,7 +242,7 @@ test('the printed steps free a full database', async () => {
   for (const { api } of cluster.members) await api.range('written/again');
   const report = await eventually(
     async () => {
-      const { stdout } = await runCheck();
+      const { stdout } = await runCheck('-v');
       return stdout.includes('[quota-exhausted,') && stdout;
     },
     { label: 'a report of the full database' },

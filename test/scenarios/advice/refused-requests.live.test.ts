@@ -42,7 +42,7 @@ const waitForCheckOutput = (
 ) =>
   eventually(
     async () => {
-      const output = await runCommand(member, 'check', ...flags);
+      const output = await runCommand(member, 'check', '-v', ...flags);
       for (const wanted of words) expect(output).toMatch(wanted);
       for (const error of clients.flatMap(({ errors }) => [...errors])) expect(output).toContain(`"${error}"`);
       return true;
@@ -95,7 +95,7 @@ test.each(versions)("etcd %s: reports unauthorized clients, but not etcdoc's own
   const cluster = await lab.cluster({ version, auth: { password: 'secret' } });
   const member = pickMember(cluster, 0);
   await addUser(cluster, 'guest', 'secret');
-  expect(await runCommand(member, 'check')).not.toContain('[requests-refused');
+  expect(await runCommand(member, 'check', '-v')).not.toContain('[requests-refused');
 
   const token = await member.api.authenticate('guest', 'secret');
   const channel = openMemberChannel(member);

@@ -1,7 +1,9 @@
 import { joinLabels, plural } from '../../../util/format.ts';
 import type { CheckId } from '../../core/check-id.ts';
 import { getWorstSeverity, isBreached } from '../../core/severity.ts';
+import { isOnlyLocalMember } from '../../maintenance/progress.ts';
 import { pickHealthySuccessor } from '../../maintenance/successor.ts';
+import { hasSlowResponse } from '../../sample/access.ts';
 import type { Confidence } from '../../view/cause.ts';
 import type { Finding } from '../../view/finding.ts';
 import { findLastPacketLoss } from '../../view/members/packet-loss.ts';
@@ -35,11 +37,7 @@ export const busyHost: CauseDefinition = {
   chart: 'slow-requests',
   find: (context) => {
     const starved = context.view.members.flatMap((member) => assessMember(context, member) ?? []);
-    // One member's likely shortage is the best guess for another member that is equally slow.
-    const likely = starved.find(({ shortage }) => shortage.kind === 'likely-cpu')?.shortage;
-    const groups = Map.groupBy(starved, ({ shortage }) =>
-      shortage.kind === 'cpu-or-network' ? (likely ?? shortage).summary : shortage.summary,
-    );
+    const groups = Map.groupBy(starved, ({ shortage }) => shortage.summary);
     if (starved.length === 0) return explainSlowResponses(context) ?? [];
     return [...groups].flatMap(([summary, group]) => explainGroup(context, summary, group) ?? []);
   },
@@ -65,8 +63,7 @@ function explainSlowResponses(context: CauseContext): PossibleCause | undefined 
     about: member,
     confidence: 'low',
     title: 'slow responses',
-    headline: `${member.label} responds slowly: possibly its disk, CPU or network.`,
-    brief: `${member.label} responds slowly`,
+    headline: `${member.label} responds slowly.`,
     holdsVoters: true,
     support,
     evidence: [
@@ -127,7 +124,7 @@ function explainGroup(
   summary: string,
   group: readonly StarvedMember[],
 ): PossibleCause | undefined {
-  const first = group.find(({ shortage }) => shortage.summary === summary) ?? group[0];
+  const [first] = group;
   const members = group.map(({ member }) => member);
   const support = group.flatMap((entry) => entry.support);
   const slowLinks = group.some(({ shortage }) => shortage.isMild) ? [] : findRttFindings(context, group);
@@ -146,9 +143,11 @@ function explainGroup(
   const successor = pickHealthySuccessor(context.view);
   const mainReasons = new Set(group.flatMap((entry) => entry.shortage.evidence.slice(0, 1)));
   const canMove = isLeader && timedOut.length === 0 && successor !== undefined && !members.includes(successor);
+  const isSymptom = shortage.kind === 'slow-responses';
   const steps = shortageSteps[shortage.kind](first.member);
-  return {
+  const cause: PossibleCause = {
     about: getSoleMember(members),
+    title: isSymptom ? summary : undefined,
     confidence,
     // Capped at warning, so that the cause of the other member's outage ranks first.
     severity: isOtherDown ? 'warning' : getWorstSeverity([...support, ...consequences], 'warning'),
@@ -168,6 +167,36 @@ function explainGroup(
       : undefined,
     steps: [...steps, canMove && context.commands.moveLeader(successor, 'takes this host out of the write path')],
   };
+  return isSymptom ? shareBlame(context, members, cause) : cause;
+}
+
+/** Members that respond slowly are to blame only if the others do not. */
+function shareBlame(
+  { moment, view, commands }: CauseContext,
+  slow: readonly MemberView[],
+  cause: PossibleCause,
+): PossibleCause {
+  const countSlow = ({ id }: MemberView) =>
+    moment
+      .past(lateWindowSeconds)
+      .flatMap((past) => past.member(id) ?? [])
+      .filter(hasSlowResponse).length;
+  const affected = view.members.filter((member) => slow.includes(member) || countSlow(member) >= 2);
+  if (affected.length === slow.length) return cause;
+  const brief = `${joinLabels(affected)} respond slowly`;
+  // If only the member on this host is fast, the fault can also be on this host.
+  const local = getSoleMember(view.members.filter((member) => !affected.includes(member)));
+  const origin = local && isOnlyLocalMember(view, local) ? `, as seen from ${local.label}` : '';
+  return {
+    ...cause,
+    about: undefined,
+    confidence: 'low',
+    headline: `${brief}${origin}.`,
+    brief,
+    effect: cause.effect && describeEffect(view.members, false),
+    publicText: undefined,
+    steps: [commands.etcdoc('diagnose network', 'shows which links are slow')],
+  };
 }
 
 const timeoutConsequences = [...downtimeChecks, 'quorum-lost', 'nothing-committed', 'endpoint-down', 'stale'] as const;
@@ -186,10 +215,10 @@ function formatHeadline({ view }: CauseContext, members: readonly MemberView[], 
   const { kind, summary } = shortage;
   const isAll = members.length > 2 && members.length === view.members.length;
   const subject = isAll ? `All ${members.length} members` : joinLabels(members);
-  const starved = `${kind === 'likely-cpu' ? 'probably ' : ''}starved of CPU`;
   if (kind === 'memory') return { headline: `etcd on ${joinLabels(members)} is short of memory: ${summary}.` };
-  const brief = `${subject} ${kind === 'cpu-or-network' ? `${plural(members, 'responds', 'respond')} slowly` : `${plural(members, 'is', 'are')} ${starved}`}`;
-  return { headline: kind === 'likely-cpu' ? `${brief}.` : `${brief}: ${summary}.`, brief };
+  if (kind === 'slow-responses') return { headline: `${subject} ${plural(members, 'responds', 'respond')} slowly.` };
+  const brief = `${subject} ${plural(members, 'is', 'are')} starved of CPU`;
+  return { headline: `${brief}: ${summary}.`, brief };
 }
 
 function describeEffect(members: readonly MemberView[], isLeader: boolean): string {

@@ -1,7 +1,8 @@
 import { getPeerHost } from '../../commands/endpoint.ts';
-import { type CommandStep, onHost, type Step } from '../../core/step.ts';
+import { onHost, type Step } from '../../core/step.ts';
 import type { Shortage } from '../../view/members/shortage.ts';
 import type { MemberView } from '../../view/view.ts';
+import { checkOnHost } from '../evidence.ts';
 
 export const shortageSteps: Readonly<Record<Shortage['kind'], (member: MemberView) => readonly Step[]>> = {
   'cpu-limit': () => [`Remove etcd's CPU limit ${limitSettings}`],
@@ -17,29 +18,14 @@ export const shortageSteps: Readonly<Record<Shortage['kind'], (member: MemberVie
     'Move other work off the host, or add memory. MemorySwapMax=0 keeps the etcd service out of swap',
     onHost(member, 'top -o %MEM', 'shows what uses the memory'),
   ],
-  'likely-cpu': (member) => [showThrottling(member), removeCpuLimit, showBusyHost(member)],
-  'cpu-or-network': (member) => [
-    showThrottling(member),
-    removeCpuLimit,
+  'slow-responses': (member) => [
+    checkOnHost(member),
     {
       where: 'from here',
       command: `ping -c 20 ${getPeerHost(member)}`,
       remark: 'loss or high latency points to the network',
     },
-    showBusyHost(member),
   ],
 };
 
 const limitSettings = "(resources.limits.cpu, CPUQuota, --cpus, or RKE2's control-plane-resource-limits)";
-const removeCpuLimit = `If etcd's count grows, remove its CPU limit ${limitSettings}`;
-
-/** Works with cgroup v1 and v2, and also shows a limit on the enclosing pod or slice. */
-const showThrottling = (member: MemberView): CommandStep =>
-  onHost(
-    member,
-    "grep -rs 'nr_throttled [1-9]' /sys/fs/cgroup --include=cpu.stat",
-    "run it twice; etcd's cgroup is in /proc/PID/cgroup",
-  );
-
-const showBusyHost = (member: MemberView): CommandStep =>
-  onHost(member, 'top', 'otherwise check CPU usage and steal time');

@@ -93,12 +93,14 @@ export const resourceLeak: CauseDefinition = {
     return {
       about: getSoleMember(members),
       confidence: 'medium',
-      headline: `${brief}: possibly ${first.likelyCause}.`,
-      brief,
+      headline: `${brief}.`,
       effect: 'Reads and writes work for now.',
       support,
       ownConsequences: ['many-watchers', 'member-differs'],
-      evidence: leaks.map(({ member, text }) => `${member.label}: ${text}`),
+      evidence: [
+        ...leaks.map(({ member, text }) => `${member.label}: ${text}`),
+        `this happens if ${first.likelyCause}`,
+      ],
       steps: [onHost(first.member, `etcdoc diagnose ${first.diagnostic}`, 'helps to find the client'), first.remedy],
     };
   },

@@ -34,13 +34,14 @@ export const requestsRefused: CauseDefinition = {
     return {
       confidence: rateConfidence(main),
       severity: errors.flatMap(findWarnings)[0]?.severity ?? 'info',
-      headline: retention?.isRecurring
-        ? `etcd keeps only about ${formatDuration(retention.seconds)} of history, which is ${main.isUncertain ? 'possibly ' : ''}too short for its clients.`
-        : `${describeRejectedCalls(main)}.`,
+      headline:
+        retention?.isRecurring && !main.isUncertain
+          ? `etcd keeps only about ${formatDuration(retention.seconds)} of history, which is too short for its clients.`
+          : `${describeRejectedCalls(main)}.`,
       support,
       consequences: errors.flatMap(findWarnings),
       evidence: [
-        retention?.isRecurring === true && describeRejectedCalls(main),
+        retention?.isRecurring === true && !main.isUncertain && describeRejectedCalls(main),
         retention?.evidence,
         ...describeErrors(main),
         ...others.map((group) => `also ${describeRejectedCalls(group, quoteError)}`),

@@ -84,8 +84,8 @@ export const clientsGone: CauseDefinition = {
       support: [],
       confidence: isUnused ? 'high' : 'medium',
       headline: isUnused
-        ? 'etcd is healthy but has no clients. Is the API server down?'
-        : `Writes almost stopped at ${formatClock(context.view.at - seconds * 1000)}: the clients are possibly down.`,
+        ? 'etcd is healthy, but has no watchers and no writes.'
+        : `Writes almost stopped at ${formatClock(context.view.at - seconds * 1000)}.`,
       since: context.view.at - seconds * 1000,
       evidence: [describeRateChange(rate, formatPerSecond, ' revisions'), isUnused && 'all watchers are gone'],
       steps: [context.commands.kubectl('get --raw /readyz', 'checks the API server')],
@@ -112,7 +112,7 @@ function explainStaleLeases(context: CauseContext, stale: Finding): PossibleCaus
   const certificate = moment.sample.certificates?.find(({ isOfApiServer }) => isOfApiServer);
   return {
     confidence: 'high',
-    headline: `Kubernetes has stopped writing: ${rejected ? 'TLS between the API server and etcd probably fails' : 'its API server is down or cannot use etcd'}.`,
+    headline: `Kubernetes has stopped writing${rejected ? ', and etcd rejects a TLS client' : ' to etcd'}.`,
     brief: 'Kubernetes has stopped writing',
     effect: 'etcd has quorum, but the control plane is not working.',
     support: [stale],

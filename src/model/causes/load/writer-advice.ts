@@ -68,7 +68,7 @@ function describeContents(keyspace: KeyspaceSample, isFilledByKeys: boolean): st
   if (totalBytes === undefined) return undefined;
   const unread = `${plural(secrets, '# Secret')} (not sampled${describeNamespace(secretsNamespace, secrets)})`;
   const rest = [!isFilledByKeys && 'old revisions', secrets > 0 ? unread : 'leases'].filter(isPresent).join(' or ');
-  return `the sampled keys take ${formatShare(totalBytes)}, so the rest is probably ${rest}`;
+  return `the sampled keys take ${formatShare(totalBytes)}, so the rest can be ${rest}`;
 }
 
 function describeNamespace(namespace: TopNamespace | undefined, keys: number): string {

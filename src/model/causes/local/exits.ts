@@ -114,7 +114,10 @@ function explainStop(exitContext: ExitContext): Explanation {
   const state = `${loop ? 'keeps being' : 'was'} ${exit.kind === 'stopped' ? 'stopped' : 'killed'}`;
   if (exit.probe !== undefined)
     return {
-      reason: { state, text: 'it probably fails its liveness probe' },
+      reason: {
+        state,
+        text: exit.probe === 'failed-checks' ? 'its health checks failed first' : 'SIGKILL, without an OOM',
+      },
       steps: advise('liveness-probe', exitContext),
     };
   if (exit.kind !== 'stopped')
@@ -143,5 +146,10 @@ function advise(id: string, { context, exit, member }: ExitContext): readonly Op
     ? getExitAdvice('start-limit').steps({})
     : [!coversRestart && ((faultEffect === 'exit' && commands.applySettings(host)) || (!isInPod && restartAdvice))];
   const { configFile, flagsLocation } = commands;
-  return [...steps({ ...exit, host, replacement, configFile, flagsLocation }), ...restart, commands.logs(host)];
+  const { configured } = context.moment.sample.localNode ?? {};
+  return [
+    ...steps({ ...exit, host, replacement, configured, configFile, flagsLocation }),
+    ...restart,
+    commands.logs(host),
+  ];
 }

@@ -46,7 +46,7 @@ export function explainClosedPort(
   if (context.moment.at - process.startedAt < timings.startSeconds * 1000) return undefined;
   if (clients?.length === 0 || failure !== 'closed')
     return {
-      state: 'is running, but serves no clients: it is probably starting or stopping',
+      state: 'is running, but serves no clients',
       isGuess: true,
       proof,
       steps: [context.commands.logs(target)],

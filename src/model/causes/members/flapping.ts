@@ -67,7 +67,7 @@ function describePeriod(series: readonly Episode[]): Optional<string> {
   const periods = series.slice(1).map(({ start }, index) => (start.at - (series[index]?.start ?? start).at) / 1000);
   const typical = median(periods);
   const isRegular = periods.length > 1 && periods.every((seconds) => Math.abs(seconds - typical) <= 2 + typical / 10);
-  return isRegular && `it happens about every ${formatDuration(typical)}, as a scheduled job would`;
+  return isRegular && `it happens about every ${formatDuration(typical)}`;
 }
 
 function listSteps({ commands }: CauseContext, member: MemberView, kind: AbsenceKind): readonly Optional<Step>[] {

@@ -65,7 +65,7 @@ function explainDownMember(context: CauseContext, member: MemberView): PossibleC
     about: member,
     confidence,
     severity: isRecent ? 'info' : undefined,
-    headline: `${member.label} ${isStopping ? 'is shutting down' : describeState(conclusion, exhaustion, isRecent, mayBeLooping)}.`,
+    headline: `${member.label} ${isStopping ? 'is shutting down' : describeState(conclusion, exhaustion, isRecent)}.`,
     brief: formatBrief(member, isPortClosed && !isRecent && !isRunning),
     holdsVoters: true,
     dont: mayBeLooping || isRetired ? undefined : 'remove a member that still has its data',
@@ -110,17 +110,10 @@ function rateConfidence({ id, isGuess }: MemberConclusion, isRecent: boolean, pe
   return peersAgree && !isGuess ? 'high' : 'medium';
 }
 
-function describeState(
-  { id, state }: MemberConclusion,
-  exhaustion: Exhaustion | undefined,
-  isRecent: boolean,
-  isLoop: boolean,
-) {
+function describeState({ id, state }: MemberConclusion, exhaustion: Exhaustion | undefined, isRecent: boolean) {
   if (exhaustion)
     return exhaustion.isCurrent ? `is down: ${exhaustion.summary}` : `went down with ${exhaustion.summary}`;
-  if (id !== 'not-running') return state;
-  if (isRecent) return 'is unreachable: restarting or failed';
-  return isLoop ? 'is down and possibly crash-looping' : state;
+  return id === 'not-running' && isRecent ? 'is unreachable' : state;
 }
 
 /** Twice the kubelet's maximum restart backoff. */
@@ -166,7 +159,7 @@ function explainBlockedMember(context: CauseContext, member: MemberView): Possib
     consequences: downtimeChecks,
     evidence: [
       'it serves its metrics, but its API times out',
-      'its database could be waiting for the disk, or being defragmented',
+      'a hung disk and a defragmentation both look like this',
       describeLastResponse(member),
     ],
     steps: [

@@ -13,14 +13,17 @@ import { timings } from '../../core/timings.ts';
 import { measureMemberStreak } from '../../history/member-history.ts';
 import { isHostUnreachable, seesLeader } from '../../sample/access.ts';
 import { isLoopbackUrl } from '../../sample/client-urls.ts';
+import { describeDefragDuration } from '../../view/defrag-estimate.ts';
 import type { Finding } from '../../view/finding.ts';
 import { isStarting } from '../../view/members/member-state.ts';
 import { isPeerPortWaiting } from '../../view/members/starting.ts';
+import type { MemberView } from '../../view/view.ts';
 import {
   type CauseContext,
   type CauseDefinition,
   detail,
   downtimeChecks,
+  type PossibleCause,
   rateConfidence,
   slowMemberChecks,
 } from '../cause-definition.ts';
@@ -51,6 +54,9 @@ export const memberStarting: CauseDefinition = {
     const stopped = down.filter((target) => isRefusing(target) && !explainClosedPort(context, target, target.error));
     const isNormalStart = isOtherRunning && waiting.every((target) => hasJustStarted(context, target));
 
+    if (isOtherRunning && waiting.length === 1 && first.member && !hasStartedRaft(first))
+      return explainUnfinishedStart(context, first.member, waiting, isNormalStart);
+
     const disconnected = first.member ? getPeerConnections(context, first.id).disconnectedPeers : [];
     const unresolved = first.peerPort?.unresolved?.names;
     const [fix, ...checks] =
@@ -78,6 +84,39 @@ export const memberStarting: CauseDefinition = {
     };
   },
 };
+
+/** etcd listens before it opens its database, and serves metrics and the member list only once raft runs. */
+const hasStartedRaft = ({ member, peerPort }: PolledTarget): boolean =>
+  member?.sample.metrics !== undefined || peerPort?.members !== undefined;
+
+function explainUnfinishedStart(
+  context: CauseContext,
+  member: MemberView,
+  waiting: readonly PolledTarget[],
+  isNormalStart: boolean,
+): PossibleCause {
+  const { label } = member;
+  return {
+    about: member,
+    confidence: isNormalStart ? 'low' : 'medium',
+    severity: isNormalStart ? 'info' : undefined,
+    title: 'unfinished start',
+    headline: `${label} accepts connections, but does not serve clients yet.`,
+    brief: `${label} does not serve clients yet`,
+    ...describeDegraded(context, waiting),
+    dont: `restart ${label}: it can be defragmenting`,
+    consequences: listWaitingEffects(context, waiting),
+    evidence: [
+      'a defragmentation, a long WAL and unreachable peers all look like this from here',
+      ...waiting.map((target) => describeWait(context, target)),
+    ],
+    steps: [
+      onHost(member, 'etcdoc check', 'reads its log, which shows what it waits for'),
+      `If it is defragmenting, wait: that takes ${describeDefragDuration(context.view)}`,
+      ...waiting.flatMap((target) => advisePeerChecks(context, target, listPolledTargets(context.view)).map(detail)),
+    ],
+  };
+}
 
 /** Without a member list, endpoints that time out count as waiting if as many metrics pages show a waiting member. */
 function isWaiting({ view }: CauseContext, { member, peerPort, error }: PolledTarget): boolean {

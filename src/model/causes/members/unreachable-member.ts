@@ -19,7 +19,7 @@ export type MemberConclusion = {
   readonly witnesses: Witnesses;
   /** Completes a sentence that starts with the member's name. */
   readonly state: string;
-  /** Whether `state` is only the likeliest explanation. */
+  /** Whether only one signal points to the conclusion, so that `state` is just the symptom. */
   readonly isGuess?: boolean | undefined;
   /** The strongest first. */
   readonly evidence: readonly Optional<string>[];
@@ -65,8 +65,8 @@ function askCluster(
   if (process?.state !== 'exited' && failure !== 'other' && failure !== 'lost-by-peers') {
     const isClosed = failure === 'closed' || failure === 'reset';
     // etcd closes its client port long before it stops sending.
-    const couldBeStopping =
-      isClosed && connectedPeers.length > 0 && witnesses.observedSeconds < timings.shutdownSeconds;
+    const wasJustUp = Number.isFinite(ageSeconds) || connectedPeers.length > 0;
+    const couldBeStopping = isClosed && wasJustUp && witnesses.observedSeconds < timings.shutdownSeconds;
     if (receivingPeers.length > 0 && !couldBeStopping)
       return ['closed', 'no-route', 'dropped'].includes(failure) ? 'blocked' : 'linked';
     // Peers can stay connected to a host that is off, but not to one that resets connections.
@@ -103,7 +103,7 @@ type Wording = Pick<MemberConclusion, 'state' | 'isGuess' | 'steps'> & { readonl
 const wordings: Readonly<Record<ConclusionId, (given: Case) => Wording>> = {
   stopped: ({ member, witnesses }) => describeStoppedProcess(member, witnesses.process?.pid),
   'disk-wait': ({ member, witnesses: { process } }) => ({
-    state: 'is not responding, and is probably waiting for its disk',
+    state: 'is not responding',
     isGuess: true,
     proof: `a thread of process ${process?.pid} stays in state D (uninterruptible wait)`,
     steps: [inspectDisk(member), inspectProcess(member)],
@@ -137,8 +137,7 @@ const wordings: Readonly<Record<ConclusionId, (given: Case) => Wording>> = {
   'maybe-defragmenting': ({ context, member, witnesses }) => ({
     state: 'is not responding, although its host is up',
     isGuess: true,
-    proof:
-      'it is possibly defragmenting, as RKE2 and K3s do at every start. It could also have a hung disk or be installing a snapshot',
+    proof: 'a defragmentation, a hung disk and the installation of a snapshot all look like this from here',
     steps: [
       witnesses.isLocal ? context.commands.logs(member) : checkOnHost(member),
       `If it is defragmenting, wait: that takes ${describeDefragDuration(context.view)}`,
@@ -146,7 +145,7 @@ const wordings: Readonly<Record<ConclusionId, (given: Case) => Wording>> = {
     ],
   }),
   'host-up': ({ context, member, witnesses }) => ({
-    state: 'is unreachable, although its host is up: probably a firewall',
+    state: 'is unreachable, although its host is up',
     isGuess: true,
     proof: isPortOpen(witnesses) ? 'its peer port accepts connections' : describeLease(witnesses),
     steps: [
@@ -174,10 +173,8 @@ function describeBlocked({ member, witnesses }: Case): Wording {
   const isLost = disconnectedPeers.length > 0;
   const isPeerPortBlocked = isLost || peerPort === 'refuses' || peerPort === 'unreachable';
   const ports = [getClientPort(member), ...(isPeerPortBlocked ? [getPeerPort(member)] : [])];
-  // A closed client port alone is as likely to be a setting.
-  const suspect = failure === 'closed' && !isPeerPortBlocked ? 'a firewall or --listen-client-urls' : 'a firewall';
   return {
-    state: `is running, but accepts no connections ${isLost ? '' : 'from here '}on ${joinNames(ports)}: probably ${suspect}`,
+    state: `is running, but accepts no connections ${isLost ? '' : 'from here '}on ${joinNames(ports)}`,
     proof: describeTraffic(witnesses),
     steps: [...listFirewallSteps(member, ports), failure === 'closed' ? showListeners(member) : showAddresses(member)],
   };
@@ -186,12 +183,8 @@ function describeBlocked({ member, witnesses }: Case): Wording {
 /** A kubelet that depends on the local etcd also falls silent behind a firewall, so its lease alone is no proof. */
 function describeSilentHost({ context, member, witnesses }: Case): Wording {
   const isCertain = witnesses.node === 'silent' && witnesses.failure === 'no-route';
-  const reason =
-    witnesses.failure === 'dropped'
-      ? 'its host is probably off, or a firewall drops its packets'
-      : `its host is ${isCertain ? '' : 'probably '}off or disconnected`;
   return {
-    state: `is unreachable: ${reason}`,
+    state: `is unreachable${isCertain ? ': its host is off or disconnected' : ''}`,
     isGuess: !isCertain,
     proof: describeLease(witnesses),
     steps: [
@@ -209,7 +202,7 @@ function describeUnresponsive({ context, member, witnesses }: Case): Wording {
   const { isLocal, process } = witnesses;
   const isUp = isHostUp(witnesses, member);
   return {
-    state: `is not responding${isUp ? ', although its host is up' : ': frozen, powered off or cut off'}`,
+    state: `is not responding${isUp ? ', although its host is up' : ''}`,
     proof: process?.state === 'running' ? `its process (pid ${process.pid}) is not stopped` : describeLease(witnesses),
     steps: [
       !isUp && ping(member, 'shows whether the host responds'),

@@ -133,7 +133,7 @@ function describeOthers(
   const others =
     failed.length > 1
       ? 'Run etcdoc on the hosts of the other members to see why they are unreachable'
-      : 'If the cluster has other members, pass one with --endpoints to check quorum';
+      : 'If the cluster has other members, run etcdoc check on one of them to see whether they have quorum';
   return {
     effect: isOnlyMember ? clusterDownEffect : headline,
     dont: 'delete or restore anything before you have a copy of the data directory',
@@ -231,8 +231,9 @@ function listSteps(context: CauseContext, failed: readonly FailedTarget[], failu
 function adviseRecovery({ view, moment, commands }: CauseContext): Step {
   if (isOnlyMemberDown(moment)) return commands.startEtcd({ hosts: localHostLabel });
   const { needed, voters } = view.quorum;
-  if (view.clusterId === undefined && commands.hasPrivatePorts)
-    return onHost('on another controller', 'etcdoc check', 'shows whether the others have quorum');
+  if (view.clusterId === undefined && commands.discoversLocalMember)
+    // --endpoints would drop the discovered certificates.
+    return onHost('on another member, if there is one', 'etcdoc check', 'shows whether the others have quorum');
   if (view.clusterId === undefined)
     return 'Try other members with --endpoints: one reachable member is enough to find the rest';
   if (voters === 1) return commands.startEtcd({ hosts: view.members.find(isVoter)?.label ?? 'its host' });

@@ -226,7 +226,7 @@ function explainFailedElection(context: CauseContext): PossibleCause | undefined
     severity: 'critical',
     headline: `${brief} to elect a leader.`,
     brief,
-    dont: 'restart members or delete data: the problem is the network',
+    dont: 'restart members or delete data',
     support: getFindings(context, ['quorum-lost', 'no-leader']),
     consequences: [...downtimeChecks, ...slowMemberChecks, 'nothing-committed'],
     evidence: voters.map((member) => {

@@ -52,7 +52,7 @@ function describeClosedPeerUrl(context: CauseContext, member: MemberView): PeerU
   // Seen from another host, a firewall that rejects connections looks like a closed port.
   const isCertain = isFound || (sample.host !== undefined && sample.host.from === undefined);
   return {
-    headline: `${label} is running but not listening on its peer URL${isCertain ? '' : ', or a firewall rejects it'}.`,
+    headline: `${label} is running but ${isCertain ? 'not listening on its peer URL' : 'its peer URL refuses connections'}.`,
     steps: [
       !isFound && onHost(member, 'ss -ltnp | grep -E "etcd|k3s"', 'use its peer port as PORT below'),
       ...(isCertain ? [] : listFirewallSteps(member, [], `if etcd listens on ${getPeerPort(member)}`)),
@@ -67,7 +67,7 @@ function describeUnreachablePeerUrl(context: CauseContext, member: MemberView): 
   const isFiltered = !isFound && isPeerUrlCurrent(sample);
   return {
     headline: isFiltered
-      ? `${label} is running, but accepts no connections from its peers on ${getPeerPort(member)}: probably a firewall.`
+      ? `${label} is running, but accepts no connections from its peers on ${getPeerPort(member)}.`
       : `Peers cannot reach ${label} at its peer URL.`,
     steps: [
       ...(isFiltered ? listFirewallSteps(member, [getClientPort(member), getPeerPort(member)]) : []),

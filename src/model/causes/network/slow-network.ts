@@ -47,7 +47,7 @@ export const slowNetwork: CauseDefinition = {
     return {
       ...location,
       confidence: rateConfidence({ isGuess: observations < 2, isConfirmed: observations >= 4 && !isDiskSlow }),
-      cpuSymptom: 'slow peer round trips',
+      cpuSymptom: 'Peer round trips',
       affectsClients: isQuorumDistant(context, slow),
       effect: 'Reads and writes work, but every write needs a round trip.',
       support,
@@ -85,8 +85,10 @@ function explainPacketLoss(context: CauseContext, lossy: readonly MemberView[]):
     about: getSoleMember(suspects),
     confidence: isMeasured ? 'high' : 'medium',
     severity: 'warning',
-    title: isMeasured ? 'packet loss' : 'possible packet loss',
-    headline: `The network ${path} ${joinLabels(suspects)} ${isMeasured ? '' : 'possibly '}loses packets.`,
+    title: isMeasured ? 'packet loss' : 'delayed responses',
+    headline: isMeasured
+      ? `The network ${path} ${joinLabels(suspects)} loses packets.`
+      : `Some responses ${path} ${joinLabels(suspects)} are delayed.`,
     effect: 'Reads and writes work, but some are slow.',
     holdsVoters: true,
     support: [],

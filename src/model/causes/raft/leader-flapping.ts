@@ -48,7 +48,6 @@ export const leaderFlapping: CauseDefinition = {
       support,
       consequences: ['no-leader', 'heartbeat-failures', 'proposals-failed', 'proposals-pending', 'linearizable-read'],
       evidence: [
-        isUnexplained && 'a person or a tool possibly moved it (etcdctl move-leader)',
         support[0]?.text,
         reasons.length > 0 && `in the same period: ${reasons.join(', ')}`,
         recentLeaders.length > 1 && `leaders: ${recentLeaders.join(', ')}`,

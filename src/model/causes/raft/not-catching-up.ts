@@ -114,7 +114,6 @@ function explainFailures(context: CauseContext, { leader, member, failures, isRi
   const checks = ['member-down', 'member-unstarted', 'learner', 'learner-stuck', ...listChecksTagged('lag')] as const;
   const support = getFindings(context, checks, member.id);
   const isOnlyVoterDown = listUnavailableVoters(context.view).every((voter) => voter === member);
-  const guess = `something possibly cuts long transfers${hasSpace ? '' : `, or the disk of ${member.label} is full`}`;
   return {
     about: member,
     confidence: isRising ? 'high' : 'medium',
@@ -128,7 +127,7 @@ function explainFailures(context: CauseContext, { leader, member, failures, isRi
     evidence: [
       `${leader.label} has failed to send it ${formatTimes(failures)} since its start`,
       hasSpace === false && `only ${formatBytes(free ?? 0)} is free on the disk of ${member.label}`,
-      isPortClosed ? `its peer URL ${member.sample.peerPort?.url} refuses connections` : hasSpace !== false && guess,
+      isPortClosed && `its peer URL ${member.sample.peerPort?.url} refuses connections`,
     ],
     steps: [
       isPortClosed && `Make ${member.label} listen on its peer URL, or correct the URL with etcdctl member update`,

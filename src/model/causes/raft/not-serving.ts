@@ -3,10 +3,12 @@ import { describeIncomingSnapshot } from '../../checks/storage/in-flight.ts';
 import { onHost } from '../../core/step.ts';
 import { timings } from '../../core/timings.ts';
 import { hasStoppedApplying } from '../../history/apply-lag.ts';
+import { measureReadDelay } from '../../history/read-delay.ts';
 import { pickHealthySuccessor } from '../../maintenance/successor.ts';
 import { getAppliedIndex, getCommitIndex } from '../../sample/raft-status.ts';
 import { hasCompletedRead } from '../../view/members/member-reads.ts';
 import { hasIssue } from '../../view/members/member-state.ts';
+import { findLeader } from '../../view/members/members.ts';
 import { countsTowardsQuorum } from '../../view/quorum.ts';
 import type { MemberView } from '../../view/view.ts';
 import { type CauseContext, type CauseDefinition, type PossibleCause, slowMemberChecks } from '../cause-definition.ts';
@@ -25,9 +27,50 @@ export const notServing: CauseDefinition = {
   find: (context) => {
     const findings = getFindings(context, supportChecks).filter(({ severity }) => severity !== 'info');
     const groups = Map.groupBy(listAffectedMembers(context, findings), (member) => findSymptom(context, member));
-    return [...groups].map(([symptom, members]) => explainSymptom(context, symptom, members));
+    return [
+      ...[...groups].map(([symptom, members]) => explainSymptom(context, symptom, members)),
+      explainSharedDelay(context) ?? [],
+    ].flat();
   },
 };
+
+/** etcd counts a read that waits for the leader as a slow apply of the member that serves it. */
+const delayChecks = ['slow-apply', 'slow-read-index', 'linearizable-read'] as const;
+
+/** etcd's own limit for a slow request. */
+const slowRequestSeconds = 0.1;
+const recentSeconds = 30;
+
+/** A member is to blame for slow requests only if those of the other followers are fast. */
+function explainSharedDelay(context: CauseContext): PossibleCause | undefined {
+  const { view, moment, commands } = context;
+  const support = getFindings(context, delayChecks).filter(({ severity, isUsual }) => severity !== 'info' && !isUsual);
+  const leader = findLeader(view.members);
+  if (support.length === 0 || leader === undefined) return undefined;
+  const followers = view.members.filter(({ role, sample }) => role === 'follower' && sample.status !== undefined);
+  const countSlowReads = ({ id }: MemberView) =>
+    moment.past(recentSeconds).filter((past) => (measureReadDelay(past, id) ?? 0) > slowRequestSeconds).length;
+  const isOwnFault = ({ id, reads }: MemberView) =>
+    reads === 'slow' || reads === 'blocked' || getFindings(context, ['apply-lag'], id).length > 0;
+  if (followers.length < 2 || view.members.some(isOwnFault) || followers.some((member) => countSlowReads(member) < 2))
+    return undefined;
+  const heartbeats = getFindings(context, ['heartbeat-failures'], leader.id);
+  return {
+    confidence: 'medium',
+    title: 'slow reads',
+    headline: 'Reads are slow.',
+    effect: 'Reads and writes work, but are slow through every follower.',
+    holdsVoters: true,
+    chart: 'linearizableReadSeconds',
+    support,
+    consequences: heartbeats,
+    evidence: [
+      `every read waits for the leader ${leader.label}`,
+      ...[...heartbeats, ...support].map(formatWithSubject),
+    ],
+    steps: [checkOnHost(leader), commands.etcdoc('diagnose network')],
+  };
+}
 
 /** The forms for one member and for several. */
 const symptoms = {

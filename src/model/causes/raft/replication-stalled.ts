@@ -74,7 +74,7 @@ function explainStalledMember(context: CauseContext, member: MemberView): Possib
 const reasonTexts = {
   lost: 'packets from the leader are lost',
   mtu: 'large packets are dropped (MTU)',
-  disk: 'fdatasync probably hangs on its disk',
+  disk: 'no fsync completes on its disk',
 } as const;
 
 type ClusterStall = {
@@ -113,17 +113,14 @@ function explainStalledCluster(context: CauseContext): PossibleCause {
   const name = leader?.label ?? 'the leader';
   const [suspect] = suspects.length === 1 ? suspects : [];
   const stalled = suspect && `${suspect.member.label} has stopped replicating`;
-  const reason =
-    suspects.length > 0
-      ? (stalled ?? `too few members replicate from ${name}`)
-      : `${name} is stalled, or too few members replicate from it`;
+  const reason = stalled ?? `too few members replicate from ${name}`;
   const soleVoter = context.view.quorum.voters === 1 ? leader : undefined;
   return {
     confidence: suspects.some(({ kind }) => kind !== undefined) ? 'high' : 'medium',
     severity: 'critical',
     // No member lags when nothing is committed.
     chart: 'load',
-    headline: `No writes are committed: ${soleVoter ? `the disk of ${name} is probably stalled` : reason}.`,
+    headline: `No writes are committed${suspects.length > 0 ? `: ${reason}` : ` under ${leader ? `the leader ${name}` : 'any leader'}`}.`,
     brief: stalled ?? 'No writes are committed',
     dont: 'restart a member until you know the cause',
     support: getFindings(context, ['nothing-committed']),

@@ -239,7 +239,7 @@ const adviceByCode: Readonly<Record<TlsErrorCode, (context: TlsContext) => TlsAd
     ],
   }),
   'server-internal-error': ({ subject }) => ({
-    headline: `${subject} probably cannot load the serving certificate.`,
+    headline: `The TLS handshake with ${subject} fails with an internal error.`,
     isGuess: true,
     steps: [
       'Check that --cert-file and --key-file exist, match and are readable by etcd. No restart is needed',
@@ -294,7 +294,7 @@ const adviceByCode: Readonly<Record<TlsErrorCode, (context: TlsContext) => TlsAd
   }),
   // etcd can also have separate CAs for servers and clients on purpose.
   'shared-ca-unknown': ({ subject, conjugate }) => ({
-    headline: `${subject} probably still ${conjugate('trusts', 'trust')} an old CA.`,
+    headline: `${subject} ${conjugate('rejects', 'reject')} clients of the CA that signed ${conjugate('its', 'their')} own certificate.`,
     changesCa: true,
     isGuess: true,
     evidence: "the same CA signed the serving certificate and etcdoc's, and both are valid",

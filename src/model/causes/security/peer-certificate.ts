@@ -108,7 +108,7 @@ function describeSharedFault({ kind, missingUsages = [] }: CertificateFault, sam
   if (kind === 'address') return "lack their members' addresses";
   if (kind === 'issuer') return 'are signed by different CAs';
   if (kind === 'trust') return 'are signed by a CA that running members do not trust';
-  if (kind === 'load') return 'probably cannot be loaded';
+  if (kind === 'load') return 'are not served';
   if (kind === 'time') return sameKind.every(({ isExpired }) => isExpired) ? 'have expired' : 'are not valid now';
   const isSame = sameKind.every((entry) => entry.missingUsages?.join() === missingUsages.join());
   return isSame ? `lack ${joinNames(missingUsages)}` : 'lack serverAuth or clientAuth';

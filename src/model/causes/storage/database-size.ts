@@ -294,7 +294,7 @@ function adviseWithVotersDown({ view, commands }: CauseContext, isUrgent: boolea
   const silent = down.filter((member) => canBeDefragmenting(view, member));
   if (silent.length > 0)
     return [
-      `Wait for ${joinLabels(silent)}, which ${plural(silent, 'is', 'are')} possibly defragmenting. That takes ${describeDefragDuration(view)}`,
+      `Wait for ${joinLabels(silent)} to respond. A defragmentation takes ${describeDefragDuration(view)}`,
       ...silent.map(checkOnHost),
     ];
   if (!isUrgent) return [`Bring ${names} back first, then compact and defragment`];

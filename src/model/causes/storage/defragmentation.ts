@@ -50,7 +50,7 @@ export const defragmentation: CauseDefinition = {
         seconds < maxDefragSeconds
           ? `Wait for it to finish. It takes ${describeDefragDuration(context.view)}`
           : onHost(first, 'etcdoc diagnose disk', 'it is taking unusually long'),
-        'RKE2 and K3s defragment at every start. If a scheduled job started it, run that job during low traffic',
+        'RKE2 and K3s can defragment at a start. If a scheduled job started it, run that job during low traffic',
       ],
     };
   },

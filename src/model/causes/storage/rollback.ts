@@ -29,16 +29,17 @@ export const dataRollback: CauseDefinition = {
     const rollback = findCurrentRollback(context.moment);
     if (rollback === undefined || support.length === 0) return [];
     const { before, after } = rollback;
-    const { reason, ...advice } = adviceByKind[rollback.kind](context, rollback);
+    const { result, explanation, ...advice } = adviceByKind[rollback.kind](context, rollback);
     return {
       confidence: 'high',
-      headline: `${capitalize(describeRollback(rollback))}: ${reason}.`,
+      headline: `${capitalize(describeRollback(rollback))}${result ? `: ${result}` : ''}.`,
       support,
       brief: capitalize(describeRollback(rollback)),
       consequences: rollback.kind === 'voters' ? ['force-new-cluster'] : [],
       evidence: [
         `${describeContents(before)}; ${describeContents(after)}`,
         before.clusterId !== after.clusterId && `the cluster id changed from ${before.clusterId} to ${after.clusterId}`,
+        explanation,
         detail(
           `this is reported for ${formatDuration(rollbackReportSeconds)}, because etcdoc cannot see whether it was handled`,
         ),
@@ -69,11 +70,17 @@ function explainOtherHistory(context: CauseContext, other: OtherHistory, support
   };
 }
 
-type Advice = Pick<PossibleCause, 'effect' | 'steps' | 'dont'> & { readonly reason: string };
+/** `result` was observed. `explanation` is only how such a rollback usually happens. */
+type Advice = Pick<PossibleCause, 'effect' | 'steps' | 'dont'> & {
+  readonly result?: string;
+  readonly explanation?: string;
+};
+
+const afterRestore = 'this happens when an older snapshot is restored';
 
 const adviceByKind: Readonly<Record<Rollback['kind'], (context: CauseContext, rollback: Rollback) => Advice>> = {
   revision: (context, { after }) => ({
-    reason: after.revision <= 1n ? 'the database is empty' : 'an older snapshot was restored',
+    ...(after.revision <= 1n ? { result: 'the database is empty' } : { explanation: afterRestore }),
     effect: 'Reads and writes work. Client caches hold lost data and miss changes.',
     steps: [
       adviseClientRestart(context),
@@ -86,13 +93,13 @@ const adviceByKind: Readonly<Record<Rollback['kind'], (context: CauseContext, ro
     ],
   }),
   keys: (context) => ({
-    reason: 'an older snapshot was restored',
+    explanation: afterRestore,
     effect: 'Reads and writes work. Client caches can hold lost data.',
     steps: [adviseClientRestart(context)],
   }),
   log: (context) => ({
-    reason: 'a snapshot was probably restored',
-    effect: 'Reads and writes work. Any writes after that snapshot are lost.',
+    explanation: afterRestore,
+    effect: 'Reads and writes work. Recent writes can be lost.',
     steps: [adviseClientRestart(context)],
   }),
   voters: (context, { before, after }) => {
@@ -100,7 +107,7 @@ const adviceByKind: Readonly<Record<Rollback['kind'], (context: CauseContext, ro
     const survivor = pickLeaderOrVoter(context.view);
     const names = removed.length === 0 ? 'the others' : joinLabels(removed);
     return {
-      reason: 'a new cluster was forced',
+      explanation: 'this happens when a new cluster is forced',
       steps: [
         survivor &&
           (context.commands.findSetting(
@@ -118,7 +125,7 @@ const adviceByKind: Readonly<Record<Rollback['kind'], (context: CauseContext, ro
   deleted: (context, { before }) => {
     const member = pickLeaderOrVoter(context.view);
     return {
-      reason: 'they were deleted',
+      result: 'they were deleted',
       steps: [
         member && { ...context.commands.snapshot(member), remark: 'run it now if this was not intended' },
         `Read the deleted keys with etcdctl get --rev=${before.revision} before the next compaction`,

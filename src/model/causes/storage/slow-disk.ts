@@ -97,16 +97,17 @@ function explainSlowDisk(context: CauseContext, member: MemberView, measured: re
   const successor = isLeader && isOverThreshold(member, 'walFsyncP99') ? pickHealthySuccessor(context.view) : undefined;
   const confidence = rateConfidence(member, slowFsync, slowCommit);
   const hog = describeDiskHog(context, [member]);
+  const symptom = slowFsync ? 'slow fsyncs' : 'slow commits';
   return {
     about: member,
     confidence,
-    cpuSymptom: hasNormalFsync(member) && 'slow commits',
+    cpuSymptom: hasNormalFsync(member) && 'Commits',
     ...(isWithinDefaults(support)
       ? describeCustomBreach(`The disk of ${member.label} is`)
       : {
           headline: hasNormalFsync(member)
             ? `${member.label} commits slowly, although its fsync is ${describeFsync(member)}.`
-            : `${member.label} ${confidence === 'low' && slowCommit !== slowFsync ? 'possibly ' : ''}has a slow disk.`,
+            : `${member.label} has ${confidence === 'low' && slowCommit !== slowFsync ? symptom : 'a slow disk'}.`,
           effect: describeEffect(context, member),
           holdsVoters: true,
         }),
@@ -197,17 +198,13 @@ function explainSeveralDisks(context: CauseContext, slow: readonly MemberView[],
           headline: slow.every(hasNormalFsync)
             ? `The members commit slowly, although fsync is ${slow.every((member) => describeFsync(member) === 'normal') ? 'normal' : 'as usual'}.`
             : `${prefix} slow.`,
-          cpuSymptom: slow.every(hasNormalFsync) && 'slow commits',
+          cpuSymptom: slow.every(hasNormalFsync) && 'Commits',
           effect: `Reads and writes work, but ${slow.every(hasNormalFsync) ? 'can be' : 'every write is'} slow.`,
           holdsVoters: true,
         }),
     support,
     consequences: [...slowMemberChecks, ...slowLeaderChecks, 'past-trouble', ...listStallFindings(context, support)],
-    evidence: [
-      hog?.evidence,
-      ...slow.map((member) => `${member.label}: ${describeLatency(member)}`),
-      detail('likely causes: shared storage, a shared host, or too many writes'),
-    ],
+    evidence: [hog?.evidence, ...slow.map((member) => `${member.label}: ${describeLatency(member)}`)],
     steps: [
       hog?.step,
       successor && context.commands.moveLeader(successor, 'keeps heartbeats off a slow disk'),

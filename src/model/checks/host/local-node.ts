@@ -184,7 +184,7 @@ function checkIgnoredPeers({ sample }: Moment): NodeProblem | undefined {
     brief: 'etcd runs as a single-member cluster',
     effect: 'Its writes reach no other member.',
     evidence: [
-      'its cluster ID shows that it was bootstrapped with one member, possibly by a package before it was configured',
+      'its cluster ID shows that it was bootstrapped with one member',
       'etcd ignores --initial-cluster once it has data',
     ],
     remedy:

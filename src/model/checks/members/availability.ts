@@ -13,7 +13,7 @@ import {
   summarizeMetricsError,
 } from '../../sample/access.ts';
 import type { Facts } from '../../view/facts.ts';
-import { explainHang } from '../../view/members/health.ts';
+import { describeHang } from '../../view/members/health.ts';
 import { getCurrentState, hasIssue, isStarting, isUnavailable } from '../../view/members/member-state.ts';
 import type { MemberView } from '../../view/view.ts';
 import {
@@ -82,8 +82,8 @@ function describeUnavailable(member: MemberView, { clusterId }: Facts): Omit<Che
     };
   if (kind === 'hung')
     return {
-      text: `hung: ${explainHang(sample)}`,
-      shorter: sample.metrics && ['hung, although it still serves metrics', 'hung'],
+      text: describeHang(sample),
+      shorter: ['not responding'],
       remedy: 'Check the process state, its disk and the network. Do not stop another voter.',
       source,
     };

@@ -1,7 +1,7 @@
 import { formatCount, formatDuration, joinLabels, plural } from '../../../util/format.ts';
 import { confirmStep, prefixStep, type Step } from '../../core/step.ts';
 import { timings } from '../../core/timings.ts';
-import { caughtUpEntries, hasCaughtUp, measureLearnerWait, measureStall } from '../../history/member-history.ts';
+import { caughtUpEntries, measureLearnerWait, measureStall } from '../../history/member-history.ts';
 import type { Moment } from '../../history/moment.ts';
 import { getPageSpan, sumIncrease } from '../../history/page-span.ts';
 import { findBreachedLevel } from '../../metrics/thresholds.ts';
@@ -21,18 +21,22 @@ export const evenMembersCheck: Check = {
   alertText: 'the number of voters is even',
   runbook: 'membership',
   inputs: 'member list',
-  evaluate: ({ quorum: { voters }, clusterId }, { moment }) => {
+  evaluate: ({ quorum: { voters }, clusterId, members }, { moment }) => {
     if (clusterId === undefined || voters === 0 || voters % 2 === 1) return [];
     const hasTwo = voters === 2;
+    const [learner] = members.filter(({ sample }) => isLearner(sample));
+    const third = learner
+      ? `Promote ${learner.label} once it has caught up. K3s and RKE2 do that automatically.`
+      : 'Add a third member.';
     return {
       // An even number is briefly normal while a member is replaced, so it is only info.
       severity: hasTwo && !isGrowing(moment) ? 'warning' : 'info',
       value: voters,
       unit: 'count',
       text: hasTwo
-        ? '2 voters are less reliable than 1: losing either stops all writes'
+        ? '2 voters tolerate no failure: losing either stops writes'
         : `${voters} voters tolerate no more failures than ${voters - 1}`,
-      remedy: sharedRemedies[voters > maxVoters ? 'too-many-members' : 'even-members'],
+      remedy: hasTwo ? third : sharedRemedies[voters > maxVoters ? 'too-many-members' : 'even-members'],
       source: 'etcd FAQ: why an odd number of members',
     };
   },
@@ -42,15 +46,15 @@ export const evenMembersCheck: Check = {
 /** The normal time from one node's join to the next. */
 const nextJoinSeconds = 300;
 
-/** Whether a voter joined recently, or a learner is about to be promoted. */
+/** Whether a voter joined recently. A learner does not count, because it tolerates no failure. */
 function isGrowing(moment: Moment): boolean {
   const [before, last] = moment.changes('voterCount').slice(-2);
-  const hasJoined = before !== undefined && last !== undefined && last.value > before.value;
-  if (hasJoined && moment.secondsSince(last) < nextJoinSeconds) return true;
-  return moment.sample.members.some(({ id, status }) => {
-    const wait = status?.learner && hasCaughtUp(moment, id) && measureLearnerWait(moment, id, forgottenLearnerSeconds);
-    return wait && wait.seconds < forgottenLearnerSeconds;
-  });
+  return (
+    before !== undefined &&
+    last !== undefined &&
+    last.value > before.value &&
+    moment.secondsSince(last) < nextJoinSeconds
+  );
 }
 
 export const tooManyMembersCheck: Check = {

@@ -43,6 +43,13 @@ export const endpointDownCheck: Check = {
     if (members.length > 0) return reportAllUnreachable(members);
     // An endpoint that refuses the call is reachable. access-denied or no-leader reports it.
     if (endpoints.length === 0 || endpoints.some(({ error }) => isRefusal(error))) return [];
+    if (endpoints.every(({ error }) => error.code === 'grpc-proxy'))
+      return {
+        severity: 'critical',
+        text: 'only a gRPC proxy responds, and it hides the members',
+        remedy: 'Pass the address of a member with --endpoints.',
+        source: 'the member list has no member IDs',
+      };
     if (lacksCertificates(facts))
       return {
         severity: 'critical',
@@ -163,7 +170,7 @@ function reportAmbiguousClusters(facts: Facts, others: readonly ForeignCluster[]
 
 export const maxNamedEndpoints = 3;
 
-/** Applies only to explicit endpoints, because discovered ones can be outdated. */
+/** Applies to discovered endpoints only if the configured peers lack their member, because they can be outdated. */
 export const unlistedEndpointCheck: Check = {
   id: 'unlisted-endpoint',
   title: 'endpoint not in the member list',

@@ -80,12 +80,13 @@ function reportSharedWait(facts: Facts, context: CheckContext): CheckFinding | [
   const [fastest] = readers.toSorted((a, b) => confirmReadDelay(moment, a.id) - confirmReadDelay(moment, b.id));
   const finding = fastest && reportReads(fastest, context);
   if (finding === undefined) return [];
-  const none = `no ${readers.includes(leader) ? 'member' : 'follower'}`;
-  const brief = `${none} serves reads in time`;
-  const past = { text: `${none} served reads in time` };
+  const brief = finding.value === undefined ? 'reads fail' : 'reads are slow';
+  const past = { text: finding.value === undefined ? 'reads failed' : 'reads were slow' };
   return {
     ...finding,
-    ...(readers.length > 1 && { text: `${brief} (${finding.shorter?.[0]})`, shorter: [brief], past }),
+    text: `${brief}: ${finding.text}`,
+    shorter: [brief],
+    past,
     remedy: `Check the log, disk and peer network of the leader ${leader.label}: every read waits for it.`,
   };
 }

@@ -20,7 +20,14 @@ export const accessDeniedCheck: Check = {
     const { reason, remedy } = explainDenial(error);
     const { severity, text } = describeUnmeasured(facts);
     const denial = formatDenial(reason);
-    return { severity, text: `${denial}: ${text}`, shorter: [denial], remedy, source: error.text };
+    return {
+      severity,
+      text: `${denial}: ${text}`,
+      shorter: [denial],
+      evidence: [error.text],
+      remedy,
+      source: error.text,
+    };
   },
   unmeasured: () => [],
   formatCleared: () => 'etcd allows Status again',

@@ -142,7 +142,7 @@ function describeUnavailable(member: MemberSample, facts: HealthFacts): string |
   if (state.kind === 'starting') return describeStart(member, state.phase);
   if (state.kind === 'stopping')
     return 'is shutting down: its client port is closed, but its process has not exited yet';
-  if (state.kind === 'hung') return `not responding: ${explainHang(member)}`;
+  if (state.kind === 'hung') return describeHang(member);
   if (state.kind !== 'unknown') return `unreachable: ${error}`;
   if (state.reason === 'indirect') return `${error}, and its peers do not show its state`;
   if (state.reason === 'local-error') return `not queried: ${error}`;
@@ -189,13 +189,9 @@ export function formatApplyLag({
   return time + getSeverityMarker(level);
 }
 
-/** Lists possible reasons for a timeout. The error comes last, because a narrow screen truncates the text. */
-export function explainHang(member: MemberSample): string {
-  const explanation = member.metrics
-    ? 'it still serves metrics, so it is overloaded or waiting for its disk'
-    : 'its host is off or cut off, or etcd is frozen, starved of CPU or waiting for its disk';
-  return `${explanation} (${formatError(member.statusError)})`;
-}
+/** The error comes last, because a narrow screen truncates the text. */
+export const describeHang = ({ metrics, statusError }: MemberSample): string =>
+  `not responding${metrics ? ', but it serves metrics' : ''} (${formatError(statusError)})`;
 
 /** Describes whether the API or the metrics are unavailable, and how to fix that. */
 function describeMissingAccess(member: MemberSample): string | undefined {

@@ -56,11 +56,20 @@ export function listSharedWaits(moment: Moment): readonly MemberSample[] {
   const waiting = readers.filter(
     ({ id }) => findLevel(confirmReadDelay(moment, id)) !== undefined || (isLeaderSilent && isLate(moment, id)),
   );
+  const least = Math.min(...waiting.map(({ id }) => confirmReadDelay(moment, id) || Number.POSITIVE_INFINITY));
+  // Reads that hover around the threshold cross it in turn.
+  const slow = readers.filter(
+    (member) => waiting.includes(member) || measureRecentDelay(moment, member.id) > least / 2,
+  );
   const waitsForLeader = (member: MemberSample) =>
-    member === leader || (waiting.includes(member) && !measureApplyLag(moment, member.id));
-  const isShared = waiting.length === readers.length || (waiting.length > 1 && readers.every(waitsForLeader));
+    member === leader || (slow.includes(member) && !measureApplyLag(moment, member.id));
+  const isShared = slow.length === readers.length || (slow.length > 1 && readers.every(waitsForLeader));
   return isShared && countVoters(moment.sample).needed > 1 ? waiting : [];
 }
+
+/** The longest of a member's last three reads, as far as the earlier ones were slow. */
+const measureRecentDelay = (moment: Moment, id: string): number =>
+  Math.max(...[moment, ...listRecentSlowReads(moment, id)].map((past) => measureReadDelay(past, id) ?? 0));
 
 /** How long the result of a read counts. */
 const validSeconds = ({ sample }: Moment): number => Math.max(10, 2.5 * sample.intervalSeconds);

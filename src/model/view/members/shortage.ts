@@ -20,8 +20,8 @@ import type { MemberSample } from '../../sample/sample.ts';
 export type Shortage = {
   /** Members with the same summary are reported together. */
   readonly summary: string;
-  /** The last two are inferred, and the kernel measures the others. */
-  readonly kind: 'memory' | 'cpu-limit' | 'busy-host' | 'steal' | 'likely-cpu' | 'cpu-or-network';
+  /** The kernel measures all but the last, which is only a symptom. */
+  readonly kind: 'memory' | 'cpu-limit' | 'busy-host' | 'steal' | 'slow-responses';
   readonly evidence: readonly string[];
   readonly explainsDiskLatency?: boolean;
   /** A mild shortage yields to any other measured problem. */
@@ -208,18 +208,18 @@ export function inferShortage(moment: Moment, member: ShortageSubject): Shortage
   if (internalDelays !== undefined)
     return {
       explainsDiskLatency: true,
-      summary: 'all responses are slow',
-      kind: 'likely-cpu',
+      ...slowResponses,
       isConclusive: true,
       evidence: [variation, ...internalDelays],
     };
   return {
     explainsDiskLatency: canExplainDiskLatency(member, 0),
-    summary: 'CPU starvation or a bad network',
-    kind: 'cpu-or-network',
-    evidence: [variation, 'its metrics, which would show the difference, time out'],
+    ...slowResponses,
+    evidence: [variation, 'its metrics time out'],
   };
 }
+
+const slowResponses = { summary: 'slow responses', kind: 'slow-responses' } as const;
 
 const responseWindowSeconds = 20;
 /** Delays suggest a CPU limit if they differ by this much, because it throttles for the rest of a 100 ms period. */
@@ -273,7 +273,7 @@ function describeInternalDelays(moment: Moment, id: string): readonly string[] |
     applies > 0 && `${formatCount(applies)} requests per second are slow`,
     commit >= slowCommitSeconds && `commits take ${formatSeconds(commit)} (p99)`,
   ].filter(isPresent);
-  const disk = fsync === undefined ? '' : `not its disk (many fsyncs take ${formatSeconds(fsync)}), `;
+  const disk = fsync === undefined ? '' : `many fsyncs take only ${formatSeconds(fsync)}, and `;
   if (delay === undefined) return undefined;
-  return [`not only the network: inside etcd, ${delay}`, `${disk}not its load (${formatRatio(cores)} of a CPU)`];
+  return [`inside etcd, ${delay}`, `${disk}etcd uses ${formatRatio(cores)} of a CPU`];
 }

@@ -105,6 +105,12 @@ export const causeCases: Readonly<Record<CauseId, readonly Case[]>> = {
   ...counterCases,
   ...witnessCases,
   'address-unknown': addressUnknown,
+  'address-taken': [
+    simulateSamples(20, (at) => (at < 6 ? {} : { c: { status: false, page: false } })).map((sample) => ({
+      ...sample,
+      members: sample.members.map((member) => (member.status ? member : { ...member, responderId: toMemberId('b') })),
+    })),
+  ],
   'member-starting': memberStarting,
   'peer-certificate': peerCertificate,
   'restart-risk': [

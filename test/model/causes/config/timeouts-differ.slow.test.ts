@@ -15,7 +15,7 @@ test('equal flags withdraw the guess that the timeouts differ', () => {
   const samples = simulateSamples(20, (at) => ({
     c: { page: makePage(at, { etcd_server_leader_changes_seen_total: 1 + at / 2 }) },
   }));
-  expect(getDiagnosis(makeView(samples)).headline).toContain('timeouts');
+  expect(getDiagnosis(makeView(samples)).why.join()).toContain('election timeout');
   const withFlags = samples.map((sample) => ({
     ...sample,
     members: sample.members.map((one) => ({ ...one, flags: {} })),
@@ -24,7 +24,7 @@ test('equal flags withdraw the guess that the timeouts differ', () => {
 });
 
 describe('a member that loses its leader', () => {
-  const expectedText = 'DEGRADED c keeps losing the leader: possibly an unstable link, or unequal timeouts.';
+  const expectedText = 'DEGRADED c keeps losing the leader.';
   const makeLeaderChangesPlan = (at: number, leaders: number, more: Page = {}): MemberPlan => ({
     page: makePage(at, { etcd_server_leader_changes_seen_total: leaders, ...more }),
   });

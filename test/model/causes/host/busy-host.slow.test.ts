@@ -197,10 +197,10 @@ describe('from another host', () => {
     return makeView(slowed).causes;
   };
 
-  test('slow, jittery responses from an internally slow member suggest CPU starvation', () => {
+  test('slow, jittery responses from an internally slow member are only a symptom', () => {
     const [cause] = simulateCauses(getUnevenRtt, 0.9, makeSlowApplyPage);
-    expect(cause?.headline).toBe('b is probably starved of CPU.');
-    expect(cause?.do.map(formatStep)[0]).toMatch(/^on b: grep .*nr_throttled/);
+    expect(cause?.headline).toBe('b responds slowly.');
+    expect(cause?.do.map(formatStep)[0]).toMatch(/^on b: etcdoc check/);
   });
 
   test.each([
@@ -216,9 +216,9 @@ describe('from another host', () => {
     expect(view.causes.map(({ cause }) => cause)).toEqual(causes);
   });
 
-  test('without its metrics, the network is also suspected', () => {
+  test('without its metrics, the symptom is the same', () => {
     const [cause] = simulateCauses(getUnevenRtt, Number.POSITIVE_INFINITY, makePage);
-    expect(cause?.headline).toBe('b responds slowly: CPU starvation or a bad network.');
+    expect(cause?.headline).toBe('b responds slowly.');
   });
 
   test('high latency, packet loss and a slow disk keep their own diagnoses', () => {

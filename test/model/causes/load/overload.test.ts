@@ -76,8 +76,12 @@ describe('CPU use', () => {
   });
 
   test.each([
-    ['slow commits', (at: number) => makeSlowPage(at, 0.002, 0.128), 'The host CPU of b is saturated'],
-    ['slow round trips', (at: number) => makeRttPage(at, ['a', 'c'], 0.2), 'The host CPU of b is saturated'],
+    ['slow commits', (at: number) => makeSlowPage(at, 0.002, 0.128), 'are slow, and the host CPU of b is saturated'],
+    [
+      'slow round trips',
+      (at: number) => makeRttPage(at, ['a', 'c'], 0.2),
+      'are slow, and the host CPU of b is saturated',
+    ],
     ['slow fsyncs', (at: number) => makeSlowPage(at, 0.128, 0.128), 'b has a slow disk'],
   ])('%s on a saturated host', (_, page, headline) => {
     const diagnosis = getDiagnosis(

@@ -15,7 +15,7 @@ describe('a local member that refuses connections', () => {
     [['127.0.0.1:2379'], 'listens on 127.0.0.1:2379, not on 10.0.0.3:2379'],
     [['[::]:12379'], 'listens on [::]:12379, not on 10.0.0.3:2379'],
     [['[::]:2379'], '10.0.0.3:2379 refuses connections'],
-    [[], 'serves no clients: it is probably starting or stopping'],
+    [[], 'serves no clients'],
   ])('is neither started nor replaced if it runs with the listeners %j', (clients, state) => {
     const { headline, why, steps } = listenOn(...clients);
     expect(headline).toBe(`c is running, but ${state}.`);

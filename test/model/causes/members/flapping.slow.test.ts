@@ -15,14 +15,14 @@ const listChecks = (seconds: number, plans: MemberPlans) =>
 test('a series adds a clause while the member is away, and is the problem in between', () => {
   const diagnoses = [48, 60, 78].map((seconds) => getDiagnosis(simulateView(seconds, planPauses())));
   expect(diagnoses.map(({ headline }) => headline)).toEqual([
-    'c is not responding: frozen, powered off or cut off (2 times in 38s).',
+    'c is not responding (2 times in 38s).',
     'c is back, but keeps dropping out: 2 times in 50s.',
-    'c is not responding: frozen, powered off or cut off (3 times in 1m08s).',
+    'c is not responding (3 times in 1m08s).',
   ]);
   expect(diagnoses.flatMap(({ others }) => others)).toEqual([]);
   expect(getDiagnosis(simulateView(90, planPauses())).why).toEqual([
     'each time, it was unresponsive for 10s',
-    'it happens about every 30s, as a scheduled job would',
+    'it happens about every 30s',
     'not a crash: the process kept running',
   ]);
 });

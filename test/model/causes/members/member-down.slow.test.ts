@@ -133,19 +133,19 @@ describe('a member that is never up when sampled', () => {
     const headlines = listHeadlineChanges(
       Array.from({ length: 33 }, (_, at) => sampleCluster(at * 20, plans(at * 20), { interval: 20 })),
     );
-    expect(headlines.slice(2)).toEqual(['40 c is down and possibly crash-looping.', '80 c keeps restarting.']);
+    expect(headlines.slice(2)).toEqual(['40 c is down.', '80 c keeps restarting.']);
   });
 
   test('is no longer crash-looping once its supervisor gives up', () => {
     const headlines = listHeadlineChanges(simulateSamples(60, planExits([4, 6, 8, 10])));
-    expect(headlines.slice(-2)).toEqual(['10 c keeps restarting.', '42 c is down and possibly crash-looping.']);
+    expect(headlines.slice(-2)).toEqual(['10 c keeps restarting.', '42 c is down.']);
   });
 
   test.each([
     [1, 3, 'c keeps restarting.'],
     [7, 8, 'c keeps restarting.'],
-    [1, 2, 'c is down and possibly crash-looping.'],
-    [12, 12, 'c is down and possibly crash-looping.'],
+    [1, 2, 'c is down.'],
+    [12, 12, 'c is down.'],
     [1, 1, 'c is down.'],
     // Four disconnects in an hour of uptime are not necessarily recent.
     [4, 4, 'c is down.'],
@@ -233,7 +233,7 @@ test('an exit that the peers notice in different samples counts once', () => {
   const peer = (at: number, noticedAt: number) =>
     at < noticedAt ? withLostPeer(at, 'c', 0, connected) : withLostPeer(at, 'c', 1);
   const view = simulateView(12, (at) => ({ a: peer(at, 10), b: peer(at, 12), c: at < 10 ? {} : refusingMember }));
-  expect(view.causes[0]).toMatchObject({ severity: 'info', headline: 'c is unreachable: restarting or failed.' });
+  expect(view.causes[0]).toMatchObject({ severity: 'info', headline: 'c is unreachable.' });
 });
 
 test.each([

@@ -52,7 +52,9 @@ describe('an unresponsive member', () => {
 
   test('is info during a normal start, and critical if it persists', () => {
     expect(listHeadlines(simulateRestart(24, { c: makeWaitingPort('c') }))).toEqual([]);
-    expect(listHeadlines(simulateRestart(32, { c: makeWaitingPort('c') }))).toEqual(['c is waiting for its peers.']);
+    expect(listHeadlines(simulateRestart(32, { c: makeWaitingPort('c') }))).toEqual([
+      'c accepts connections, but does not serve clients yet.',
+    ]);
   });
 
   test('does not hide another one that is down', () => {
@@ -118,6 +120,6 @@ test.each([
       ),
     ),
   );
-  expect(cause?.headline).toMatch(/^c is running but not listening on its peer URL/);
+  expect(cause?.headline).toMatch(/^c is running but (?:not listening on its peer URL|its peer URL refuses)/);
   expect(cause?.next.map(formatStep).join('\n')).toContain(`member update ${toMemberId('c')} --peer-urls=${url} `);
 });

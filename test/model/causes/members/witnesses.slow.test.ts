@@ -48,7 +48,7 @@ describe('a member that still sends to its peers', () => {
           ),
         ),
       ).toEqual([
-        'c is running, but accepts no connections on 2379 and 2380: probably a firewall.',
+        'c is running, but accepts no connections on 2379 and 2380.',
         'Allow TCP ports 2379 and 2380 in the firewall or security group of c',
       ]);
   });
@@ -62,7 +62,7 @@ describe('a member that still sends to its peers', () => {
           (at) => makePeer(at, 1, 1300 * at),
         ),
       )[0],
-    ).toBe('c is running, but accepts no connections from here on 2379: probably a firewall.'));
+    ).toBe('c is running, but accepts no connections from here on 2379.'));
 
   test.each<[string, ClusterSample[]]>([
     [
@@ -106,21 +106,15 @@ describe('the node of an unreachable member', () => {
   const makeRenewingNode = (at: number) => ({ node: { kubeletAt: startTimeMs + at * 1000 } });
 
   test.each<[string, (at: number) => MemberPlan]>([
-    ['c is unreachable: its host is probably off or disconnected.', () => makeFailingMember('no-route')],
+    ['c is unreachable.', () => makeFailingMember('no-route')],
     ['c is unreachable: its host is off or disconnected.', () => makeFailingMember('no-route', makeRenewingNode(-60))],
-    [
-      'c is unreachable, although its host is up: probably a firewall.',
-      (at) => makeFailingMember('no-route', makeRenewingNode(at)),
-    ],
-    [
-      'c is unreachable: its host is probably off, or a firewall drops its packets.',
-      () => makeFailingMember('connect-timeout', makeRenewingNode(-60)),
-    ],
+    ['c is unreachable, although its host is up.', (at) => makeFailingMember('no-route', makeRenewingNode(at))],
+    ['c is unreachable.', () => makeFailingMember('connect-timeout', makeRenewingNode(-60))],
     ['c is down, but its host is up.', (at) => makeFailingMember('port-closed', makeRenewingNode(at))],
     ['c is unreachable: this host forbids the connection.', () => makeFailingMember('connect-forbidden')],
     // The kubelet outlived etcd during a shutdown.
     [
-      'c is unreachable: its host is probably off or disconnected.',
+      'c is unreachable.',
       (at) => makeFailingMember(at < 14 ? 'port-closed' : 'no-route', makeRenewingNode(Math.min(at, 12))),
     ],
   ])('decides the wording: %s', (headline, c) =>
@@ -137,7 +131,7 @@ describe('the node of an unreachable member', () => {
     expect(headline).toBe('c is down and has no Kubernetes node, but is still an etcd member.');
     expect(step).toMatch(/^to remove the member.* rescue member c/);
     expect(summarizeFirstCauseOf(changeMember(samples, 'c', { nodeProblem: 'none', nodePending: true }))[0]).toMatch(
-      /probably off/,
+      /is unreachable\./,
     );
   });
 });

@@ -94,7 +94,7 @@ test('one failing endpoint implies nothing about other members', () => {
     'on this host: etcdoc diagnose logs  # shows errors and the last exit reason',
     'by hand, on this host: tail -n 200 /var/log/pods/kube-system_etcd-*/etcd/*.log',
     'on this host: systemctl status rke2-server',
-    'Try other members with --endpoints: one reachable member is enough to find the rest',
+    'on another member, if there is one: etcdoc check  # shows whether the others have quorum',
     'if too few members can come back: etcdoc rescue quorum',
   ]);
 });

@@ -61,7 +61,7 @@ describe('packet loss', () => {
   test('withdraws the guess that a slow member is starved', () => {
     const getRtt = (at: number) => [0.03, 0.34, 0.73, 0.54][(at / 2) % 4] ?? 0;
     const plan = (at: number): MemberPlan => ({ status: { rttSeconds: getRtt(at) }, page: false, error: 'timeout' });
-    expect(listHeadlines(40, () => 0, plan)).toEqual(['c responds slowly: CPU starvation or a bad network.']);
+    expect(listHeadlines(40, () => 0, plan)).toEqual(['c responds slowly.']);
     expect(listHeadlines(40, () => 4, plan)).toEqual(certain);
   });
 

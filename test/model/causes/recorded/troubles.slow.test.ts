@@ -22,11 +22,25 @@ test.each([
     /Move other I\/O/,
     /too few members|MTU/,
   ],
+  [
+    'floating-address',
+    /^The certificate of cp-2 is served at .*, the address of cp-1/,
+    /ip -brief/,
+    /renew|regenerate/i,
+  ],
+  ['reset-controller', /^A separate cluster responds at the address of h1/, /original data/, /certificate|firewall/],
+  ['defrag-at-start', /does not serve clients yet/, /etcdoc check/, /its peers|[Rr]estart|Kill/],
+  ['slow-leader', /^Reads are slow\.$/, /etcdoc check/, /^cp-\d/],
 ])('%s: the cause is the headline, and wrong advice never appears', async (name, headline, firstStep, wrong) => {
   const diagnoses = (await replay(name)).map(getDiagnosis);
   expect(formatStep(diagnoses.findLast((one) => headline.test(one.headline))?.do[0] ?? '')).toMatch(firstStep);
   const texts = new Set(diagnoses.flatMap((one) => [one.badge.label, one.headline, ...one.do.map(formatStep)]));
   expect([...texts].filter((text) => wrong.test(text))).toEqual([]);
+});
+
+test('a member that shuts down is not blamed on a firewall', async () => {
+  const headlines = (await replay('graceful-stop')).map((view) => getDiagnosis(view).headline);
+  expect([...new Set(headlines)].slice(1)).toEqual(['cp-3 is shutting down.', 'cp-3 is down.']);
 });
 
 test('rescue refuses when only a larger quota can help', async () => {
@@ -37,7 +51,7 @@ test('rescue refuses when only a larger quota can help', async () => {
 test('the waits of a member at its CPU limit are not blamed on its disk, also after the limit is removed', async () => {
   const headlines = (await replay('cpu-limit-on-field-disks')).map((view) => getDiagnosis(view).headline);
   for (const name of ['cp-1', 'cp-2', 'cp-3'])
-    expect(headlines).toContainEqual(expect.stringMatching(new RegExp(`^${name} is (probably )?starved of CPU`)));
+    expect(headlines).toContainEqual(expect.stringMatching(new RegExp(`^${name} (is starved of CPU|responds slowly)`)));
   // In one sample, the member does not run at all, so the kernel counts no throttling.
   expect(headlines.filter((headline) => /slow disk|commits slowly/.test(headline)).length).toBeLessThanOrEqual(1);
 });

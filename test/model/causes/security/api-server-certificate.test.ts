@@ -96,6 +96,9 @@ describe('with a client that etcd keeps rejecting', () => {
     const view = makeView(
       withRejections(withLeases(simulateSamples(4, planAll(makeIdleMember)), getStaleRenewalTime), 'tls-refused'),
     );
-    expect(getDiagnosis(view)).toMatchObject({ headline: expect.stringContaining('TLS between'), others: [] });
+    expect(getDiagnosis(view)).toMatchObject({
+      headline: expect.stringContaining('etcd rejects a TLS client'),
+      others: [],
+    });
   });
 });

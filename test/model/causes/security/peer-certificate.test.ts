@@ -39,7 +39,7 @@ describe('a peer certificate', () => {
   test('that is self-signed by each member is not evaluated', () => {
     const own = { subject: 'O=etcd', issuer: 'O=etcd', isOfOurCa: false, fitsHost: false };
     expect(listHeadlines(withPorts(silent, { a: makePeerPort('a', own), c: makeWaitingPort('c', own) }))).toEqual([
-      'c is waiting for its peers.',
+      'c accepts connections, but does not serve clients yet.',
     ]);
   });
 

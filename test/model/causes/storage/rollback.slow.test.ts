@@ -21,10 +21,10 @@ const healthySamples = simulateStoreChange([200, 171, 170], 8);
 
 test('a rollback is the headline', () => {
   expect(rollbacks.map(formatStatusLine)).toEqual([
-    'UNHEALTHY The revision dropped from 171 to 21: an older snapshot was restored.',
-    'DEGRADED The key count dropped from 170 to 20: an older snapshot was restored.',
+    'UNHEALTHY The revision dropped from 171 to 21.',
+    'DEGRADED The key count dropped from 170 to 20.',
     'NOTICE The key count dropped from 170 to 3: they were deleted.',
-    'DEGRADED The number of voters dropped from 3 to 1: a new cluster was forced.',
+    'DEGRADED The number of voters dropped from 3 to 1.',
   ]);
 });
 

@@ -107,7 +107,7 @@ describe('the causes in slow-disk.ts', () => {
     const page = (at: number) =>
       makePage(at, { etcd_disk_wal_fsync_duration_seconds: { 0.032: 0, 0.064: Math.floor(at / 6), Infinity: 0 } });
     expect(simulateView(20, (at) => ({ c: { page: page(at) } })).causes).toMatchObject([
-      { cause: 'slow-disk', headline: 'c possibly has a slow disk.', confidence: 'low' },
+      { cause: 'slow-disk', headline: 'c has slow fsyncs.', confidence: 'low' },
     ]);
   });
 });

@@ -99,7 +99,7 @@ test.each([
 
 test('after a failed rescue, the Secrets that were not read are named with their namespace', () => {
   const keyspace = { ...few, secrets: 9000, secretsNamespace: { name: 'ci', keys: 9000 } };
-  expect(diagnose({ keyspace, hasFailed: true }).why).toContain('probably 9,000 Secrets (not sampled, all in ci)');
+  expect(diagnose({ keyspace, hasFailed: true }).why).toContain('can be 9,000 Secrets (not sampled, all in ci)');
 });
 
 test.each(['', '    - --quota-backend-bytes=1\n'])('the edit of a kubeadm manifest leaves one quota: %j', (flag) => {

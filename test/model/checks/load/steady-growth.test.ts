@@ -15,7 +15,7 @@ describe('growth', () => {
   test('a steady rise is a notice at first and a warning after ten minutes', () => {
     expect(getDiagnosis(watchers(40, (at) => 30 * at))).toMatchObject({
       badge: { label: 'NOTICE' },
-      brief: 'Steady growth of watchers on b',
+      headline: 'Steady growth of watchers on b.',
     });
     expect(assessCluster(watchers(610, (at) => 2 * at)).verdict).toBe('degraded');
   });

@@ -9,7 +9,7 @@ test('a member is down or hung', () => {
   ]);
   expect(listFindingsFor('member-down', [sampleCluster(0, { c: 'hung' })])).toMatchObject([
     {
-      text: 'hung: its host is off or cut off, or etcd is frozen, starved of CPU or waiting for its disk (timeout after 2s)',
+      text: 'not responding (timeout after 2s)',
     },
   ]);
   expect(listFindingsFor('member-down', [sampleCluster(0, { c: { page: false } })])).toEqual([]);

@@ -36,6 +36,15 @@ describe('the number of voters', () => {
     expect(listFindingsFor('even-members', [sampleCluster(0)])).toEqual([]);
     expect(listFindingsFor('even-members', [sampleCluster(0, { d: { learner: true } })])).toEqual([]);
   });
+  test('two voters are a warning with a learner too, and are not told to remove a member', () => {
+    const learner: MemberPlan = { learner: true, page: false, status: { learner: true } };
+    expect(listFindingsFor('even-members', [sampleCluster(0, { c: 'gone' })])).toMatchObject([
+      { severity: 'warning', remedy: 'Add a third member.' },
+    ]);
+    expect(listFindingsFor('even-members', [sampleCluster(0, { c: learner })])).toMatchObject([
+      { severity: 'warning', remedy: expect.stringMatching(/^Promote /) },
+    ]);
+  });
   test('more than seven', () => {
     expect(listFindingsFor('too-many-members', [sampleCluster(0, makeExtraMembers('defg'))])).toEqual([]);
     expect(listFindingsFor('too-many-members', [sampleCluster(0, makeExtraMembers('defgh'))])).toMatchObject([

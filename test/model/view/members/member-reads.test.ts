@@ -83,14 +83,14 @@ describe('reads that wait on every member', () => {
   test('are one finding about the cluster, and close the gate', () => {
     const view = watch({ a: waiting, b: waiting, c: waiting });
     expect([listBlamed(view), assessCluster(view).verdict]).toEqual([['cluster'], 'unhealthy']);
-    expect(summarize(view)).toContain('No member serves reads in time');
+    expect(summarize(view)).toContain('Reads are slow');
     expect(getDrainAnswers(view)).toEqual({ a: 'wait', b: 'wait', c: 'wait' });
   });
 
   test('blame no follower if only the reads of the leader are fast', () => {
     const view = watch({ b: [0.6, 0.6], c: [0.6, 0.6] });
     expect(listBlamed(view)).toEqual(['cluster']);
-    expect(summarize(view)).toContain('No follower serves reads in time');
+    expect(summarize(view)).toContain('Reads are slow');
   });
 
   test('blame nobody else while the leader is frozen', () => {

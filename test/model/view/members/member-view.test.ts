@@ -77,11 +77,9 @@ describe('health', () => {
 describe('the problem text', () => {
   test('says why a member is down', () => {
     expect(buildMemberC('down').problem).toBe('unreachable: connect ECONNREFUSED 10.0.0.1:2379');
-    expect(buildMemberC('hung').problem).toBe(
-      'not responding: its host is off or cut off, or etcd is frozen, starved of CPU or waiting for its disk (timeout after 2s)',
-    );
+    expect(buildMemberC('hung').problem).toBe('not responding (timeout after 2s)');
     expect(buildMemberC({ status: false, error: 'timeout', page: makePage(0) }).problem).toBe(
-      'not responding: it still serves metrics, so it is overloaded or waiting for its disk (timeout after 2s)',
+      'not responding, but it serves metrics (timeout after 2s)',
     );
   });
   test('says what is missing and how to get it', () => {
