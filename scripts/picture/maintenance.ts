@@ -54,7 +54,7 @@ export function planNodeReboot(cluster: LabCluster, terminal: Terminal, member: 
     await waitForScreen(/can be uncordoned/);
   };
   return {
-    waitForTurn: () => waitForScreen(/Safe to take down|(YES|NOT YET) .* is next/),
+    waitForTurn: () => waitForScreen(/Safe to take down|Move the leader before/),
     drain: async () => {
       await kubernetes.putNode(member.name, 'cordoned', { bootId: oldBootId });
       for (const pod of pods) await kubernetes.evictPod(pod, member.name);

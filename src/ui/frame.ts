@@ -1,3 +1,4 @@
+import { signals } from '../model/maintenance/signal.ts';
 import { type Diagnosis, getDiagnosis } from '../model/summary/diagnosis.ts';
 import { shortenViewNames } from '../model/view/short-names.ts';
 import { blankView, type ClusterView } from '../model/view/view.ts';
@@ -71,7 +72,7 @@ const maxMemberRows = 7;
 function diagnoseFrame(view: ClusterView, facts: FrameFacts): Diagnosis {
   const diagnosis = getDiagnosis(view);
   if (!isStale(view, facts)) return diagnosis;
-  const goOn = diagnosis.goOn && ({ word: 'WAIT', text: 'The last sample is stale.' } as const);
+  const goOn = diagnosis.goOn && signals.unknown('The last sample is stale.');
   if (diagnosis.badge.level !== 'ok' && diagnosis.badge.label !== 'NOTICE') return { ...diagnosis, goOn };
   const headline = 'The last sample was healthy. The current state is unknown.';
   return {

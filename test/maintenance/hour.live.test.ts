@@ -46,7 +46,7 @@ test.concurrent.for<[number, string, ControlPlaneOptions, TerminalOptions]>([
     const pods = Array.from({ length: 14 }, (_, at) => `api-${node}-${at}`);
     for (const pod of pods) await kubernetes.putPod(pod, node);
     await kubernetes.putNode(node, 'cordoned');
-    await shows(`MAINTENANCE .*${node}.*\\b14\\b`, 'WAIT ');
+    await shows(`MAINTENANCE .*${node}.*\\b14\\b`, `NOT YET +Drain ${node}`);
     for (const pod of pods) await kubernetes.evictPod(pod, node);
     for (const pod of pods) await kubernetes.deletePod(pod);
     await shows(`MAINTENANCE .*${node}`, `${next ? 'YES' : 'NOT YET'} .*${node}`);
@@ -76,7 +76,7 @@ test.concurrent.for<[number, string, ControlPlaneOptions, TerminalOptions]>([
     expect({ code, stderr }).toEqual({ code: 0, stderr: expect.stringContaining('WAIT') });
     // Progress is printed when the reason changes, not for each second of the countdown.
     expect(stderr.match(/WAIT/g)?.length).toBeLessThan(shortTimings.minVoterUptimeSeconds);
-    await shows('MAINTENANCE', `${next === 'cp-1' ? 'NOT YET' : 'YES'} .*${next}`);
+    await shows('MAINTENANCE', next === 'cp-1' ? 'NOT YET +Move the leader' : `YES .*${next}`);
   }
 
   if (reboots < nodes.length) return;

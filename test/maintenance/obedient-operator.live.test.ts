@@ -101,7 +101,7 @@ function watchScreen({ stdout }: Shell, log: Log) {
 function obeyScreen(nodes: RebootingNodes, screen: ReturnType<typeof watchScreen>, log: Log) {
   const instructions: [RegExp, (node: string) => unknown][] = [
     [/^GO .*Move the leader/, () => runOnCluster(nodes.cluster, 'move-leader', ['--yes'])],
-    [/^(?:GO (\S+) is next|Safe to take down: (\S+))/, nodes.drain],
+    [/^(?:GO )?Safe to take down:? (cp-\d)/, nodes.drain],
     [/^GO Reboot (\S+) now/, nodes.reboot],
     [/^\w+ Uncordon (cp-\d)[.:]/, nodes.uncordon],
   ];

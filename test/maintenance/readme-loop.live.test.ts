@@ -35,7 +35,7 @@ test('the README loop reboots three nodes as written', async (context) => {
   for await (const line of createInterface(shell.stdout)) {
     output.push(line);
     // The waiting command has taken its first sample.
-    if (down !== undefined && line.startsWith('Plan:')) {
+    if (down !== undefined && / waiting /.test(line)) {
       // The kernel reports the start time of a process up to a second too early.
       await sleep(2000);
       startedAt = Date.now();

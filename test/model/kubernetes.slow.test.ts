@@ -201,7 +201,7 @@ describe('the timeline', () => {
 
   test('points to the API server when there are no watchers or writes', () => {
     const view = seen.monitor.viewAt(seen.monitor.numberAt(Date.parse('2026-12-17T06:36:22Z')));
-    expect(view?.causes[0]?.headline).toBe('etcd is healthy but has no clients. Is the API server down?');
+    expect(view?.causes[0]?.headline).toBe('etcd is healthy, but has no watchers and no writes.');
   });
 
   test('without the WAL a drain is one write burst, with no second entry for its reads', async () => {

@@ -199,8 +199,8 @@ export const keyScripts: Readonly<Record<string, readonly KeyPress[]>> = {
     ['E', isFrameShown],
     ['V', /^Current view settings$/m],
     ['esc', isFrameShown],
-    ['x', lacksPattern(/started: 3 members/)],
-    ['x', /started: 3 members/],
+    ['x', /ongoing only/],
+    ['x', lacksPattern(/ongoing only/)],
   ],
 };
 

@@ -36,7 +36,8 @@ test('shows WAIT at every size, and both sparklines whenever the table is visibl
     for (const rows of [1, 5, 9, 12, 24, 50]) {
       const text = renderScreenText(rebooting(columns, rows));
       expect(text).toContain('WAIT');
-      if (columns >= 56 && rows >= 9) expect(text).toMatch(/STEP .* FSYNC.* p99 .*COMMIT.* p99/);
+      if (columns >= 56 && rows >= 9) expect(text).toMatch(/FSYNC.* p99 .*COMMIT.* p99/);
+      if (columns >= 80 && rows >= 9) expect(text).toMatch(/ UP +ETCD/);
     }
 });
 
@@ -50,13 +51,13 @@ test("shows the untruncated message when a member's node is not found", () => {
     ...sample,
     members: sample.members.map((one) => (one.name === 'c' ? { ...one, node: undefined, nodeProblem } : one)),
   }));
-  expect(renderScreenText(createFrameBuilder(samples)(80, 24))).toMatch(/^● c +follower +node unknown /m);
+  expect(renderScreenText(createFrameBuilder(samples)(100, 24))).toMatch(/^● c +follower +node unknown /m);
 });
 
 test('YES clears when samples stop arriving', () => {
-  expect(renderScreenText(createFrameBuilder(simulateReboots(180))(80, 24))).toMatch(/^ Go on\? +YES +c is next/m);
+  expect(renderScreenText(createFrameBuilder(simulateReboots(180))(80, 24))).toMatch(/^ Go on\? +YES +.*\bc\b/m);
   expect(renderScreenText(createFrameBuilder(simulateReboots(180), 60_000)(80, 24))).toMatch(
-    /^ Go on\? +WAIT +The last sample is stale/m,
+    /^ Go on\? +UNKNOWN +The last sample is stale/m,
   );
 });
 

@@ -19,7 +19,6 @@ import { type CordonedNode, createCordonTracker } from './cordoned-nodes.ts';
 import { createEpisodeTracker } from './episodes/episode-tracker.ts';
 import type { Episode } from './episodes/episodes.ts';
 import { createResetDetector } from './episodes/restart-detector.ts';
-import { createUnseenRestartTracker, type UnseenRestart } from './episodes/unseen-restart.ts';
 import { createRenewalTracker, type LeaseRenewals } from './lease-renewals.ts';
 import { createLockTracker, type LockProgress } from './lock-progress.ts';
 import { createMaintenanceTracker, type NodeMaintenance } from './node-maintenance.ts';
@@ -55,7 +54,6 @@ export type ClusterValues = {
 export type MemberValues = {
   readonly access: Access;
   readonly episodes: readonly Episode[];
-  readonly unseenRestart: UnseenRestart;
   readonly renewals: LeaseRenewals;
   readonly divergence: Divergence | undefined;
   /** Changes with the first metrics page after each restart. The value is the sample number of the previous page. */
@@ -146,7 +144,7 @@ export function createClusterChanges(): ClusterChanges {
         members.delete(member.id);
         members.set(member.id, changes);
         changes.divergence.record(time, divergence.get(member.id));
-        episodes.set(member.id, changes.record(time, sample, member, gapFrom !== undefined, past));
+        episodes.set(member.id, changes.record(time, sample, member, past));
       }
       cluster.maintenances.record(time, trackMaintenance(sample, { cordoned, episodes }));
       cluster.lock.record(time, trackLock(sample, episodes));
@@ -161,8 +159,6 @@ function createMemberChanges() {
   const access = createValueChanges<Access>();
   const episodes = createValueChanges<readonly Episode[]>();
   const trackEpisodes = createEpisodeTracker();
-  const unseenRestart = createValueChanges<UnseenRestart>();
-  const trackUnseenRestart = createUnseenRestartTracker();
   const renewals = createValueChanges<LeaseRenewals>();
   const trackRenewals = createRenewalTracker();
   const reset = createValueChanges<number>();
@@ -172,13 +168,12 @@ function createMemberChanges() {
   return {
     access,
     episodes,
-    unseenRestart,
     renewals,
     reset,
     leaderMoves,
     divergence: createValueChanges<Divergence | undefined>(),
     /** Returns the watched episodes. */
-    record(time: SampleTime, sample: ClusterSample, member: MemberSample, followsGap: boolean, past?: Past) {
+    record(time: SampleTime, sample: ClusterSample, member: MemberSample, past?: Past) {
       access.record(time, getAccess(member));
       renewals.record(time, trackRenewals(sample, member));
       if (member.metrics) leaderMoves.record(time, sumSeries(member.metrics.set, handledCallsFamily, movedLeader) ?? 0);
@@ -188,7 +183,6 @@ function createMemberChanges() {
       const read = past?.episodes.get(member.id);
       if (list !== last.list || read !== last.read) episodes.record(time, read?.length ? [...read, ...list] : list);
       last = { list, read };
-      unseenRestart.record(time, trackUnseenRestart(time, { member, episodes: list, followsGap }));
       return list;
     },
   };

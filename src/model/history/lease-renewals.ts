@@ -1,5 +1,5 @@
 import { hourMs } from '../../util/time.ts';
-import { findApiServerLease } from '../sample/kubernetes-sample.ts';
+import { type ComponentLease, findApiServerLease, isOnMemberHost } from '../sample/kubernetes-sample.ts';
 import type { ClusterSample, MemberSample } from '../sample/sample.ts';
 import { getClockOffsetMs } from './episodes/process-start.ts';
 
@@ -22,7 +22,10 @@ export function createRenewalTracker(): (sample: ClusterSample, member: MemberSa
     const { controlPlane, mono } = sample;
     if (controlPlane && (controlPlane.problem === undefined || controlPlane.leases.length > 0)) readMono = mono;
     const { leases = [], addressLeases = [] } = controlPlane ?? {};
-    const lease = findApiServerLease(leases, member) ?? findApiServerLease(addressLeases, member);
+    const lease =
+      findApiServerLease(leases, member) ??
+      findApiServerLease(addressLeases, member) ??
+      (apiServer ? undefined : findLeftoverLease(sample));
     // The collector has already moved a renewal that it observed to our clock.
     if (lease) return trackRenewal(apiServer, lease.renewedAt, apiServer ? 0 : Math.min(0, offsetMs), sample);
     // An API server whose key has been deleted is still expected, for as long as Kubernetes keeps an expired lease.
@@ -39,6 +42,24 @@ export function createRenewalTracker(): (sample: ClusterSample, member: MemberSa
       renewals = { kubelet: kubelet?.mono, apiServer: apiServer?.mono };
     return renewals;
   };
+}
+
+/**
+ * A lease has a host name, which can differ from the node's. Every running API server also has a key with its address.
+ * If all of those are on other members' hosts, a lease that is left over belongs to a member without one.
+ */
+function findLeftoverLease({ controlPlane, members }: ClusterSample): ComponentLease | undefined {
+  const { leases = [], addressLeases = [] } = controlPlane ?? {};
+  const isOnAny = ({ host = '' }: ComponentLease) => members.some((member) => isOnMemberHost(host, member));
+  if (addressLeases.length === 0 || !addressLeases.every(isOnAny)) return undefined;
+  const unnamed = members.filter((member) => findApiServerLease(leases, member) === undefined);
+  const running = unnamed.filter((member) => findApiServerLease(addressLeases, member) !== undefined);
+  const unmatched = leases.filter((lease) => lease.kind === 'apiserver' && !isOnAny(lease));
+  const hosts = Map.groupBy(
+    unmatched.toSorted((a, b) => b.renewedAt - a.renewedAt),
+    ({ host }) => host,
+  );
+  return [...hosts.values()][running.length]?.[0];
 }
 
 /** A timestamp that has changed was written recently, whatever its holder's clock says. */

@@ -139,7 +139,7 @@ export function measureLearnerWait(moment: Moment, id: string, maxSeconds: numbe
 }
 
 /** Whether the member is a learner that is ready for promotion. */
-export function hasCaughtUp(moment: Moment, id: string): boolean {
+function hasCaughtUp(moment: Moment, id: string): boolean {
   const { learner, status } = moment.member(id) ?? {};
   const highest = findHighestStatus(moment.sample, 'raftIndex');
   if (learner !== true || !status || !highest) return false;

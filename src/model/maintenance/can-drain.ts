@@ -276,7 +276,7 @@ function buildSummary(view: ClusterView): Message {
   return describeLeftoverLock(view, blocked) ?? describeRefusal(drains, safe, blocked);
 }
 
-const formatLeaderHint = (drains: readonly DrainAssessment[]): string =>
+export const formatLeaderHint = (drains: readonly DrainAssessment[]): string =>
   drains.flatMap(({ leader, label }) => (leader ? ` For ${label}, move the leader first.` : [])).join('');
 
 function describeRefusal(

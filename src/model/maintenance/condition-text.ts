@@ -1,5 +1,8 @@
+import { joinNames } from '../../util/format.ts';
+import { capitalize } from '../../util/strings.ts';
 import type { GateResult } from '../core/gate-result.ts';
 import type { IgnorableReason } from '../core/option-values.ts';
+import { isPresent } from '../core/step.ts';
 import type { CheckedCondition, ConditionGroup } from './drain-conditions.ts';
 
 const groups: readonly ConditionGroup[] = ['etcd', 'Kubernetes', 'next start'];
@@ -29,6 +32,37 @@ function describeResult(row: CheckedCondition, result: GateResult): string {
   if (row.ignored.some(({ reason }) => reason === result.reason))
     return `ignored (${result.ignoredAs ?? row.id}): ${text}`;
   return `${result.answer === 'unknown' ? 'not checked' : 'refused'}: ${text}`;
+}
+
+export const describeApproval = (label: string): string => `YES, ${label} is safe to take down now`;
+
+type Approval = { readonly label: string; readonly conditions: readonly CheckedCondition[] };
+
+const maxApprovalWords = 50;
+
+/** Adds to a yes what was not checked or was ignored. It leaves the details of that to `-v` if they are too long. */
+export function addGaps(answer: string, approvals: readonly Approval[]): string {
+  const notes = approvals.flatMap(({ label, conditions }) =>
+    conditions.flatMap(({ results }) => results.flatMap((one) => (one.answer === 'note' ? { ...one, label } : []))),
+  );
+  const gaps = notes.filter(({ id, brief }) => id === 'not-checked' && brief !== undefined);
+  const subjects = [...Map.groupBy(gaps, ({ brief }) => brief)].map(([subject, group]) => {
+    const labels = [...new Set(group.map(({ label }) => label))];
+    return labels.length < approvals.length && labels.length <= 3 ? `${subject} of ${joinNames(labels)}` : subject;
+  });
+  const conditions = approvals.flatMap((approval) => approval.conditions);
+  const ignored = new Set(conditions.flatMap(({ id, ignored }) => ignored.map(({ ignoredAs = id }) => ignoredAs)));
+  const summary = [
+    `${answer} Not checked: ${[...subjects, 'firewall'].join(', ')}.`,
+    ignored.size > 0 && `Ignored: ${[...ignored].join(', ')}.`,
+  ].filter(isPresent);
+  const details = new Set(
+    notes
+      .filter(({ id, brief }) => id !== 'not-checked' || brief === 'changed files')
+      .map(({ label, reason }) => `${approvals.length > 1 ? `${label}: ${reason}` : capitalize(reason, [label])}.`),
+  );
+  const full = [...summary, ...details].join(' ');
+  return full.split(' ').length <= maxApprovalWords ? full : [...summary, 'Add -v for details.'].join(' ');
 }
 
 export const suggestIgnoreFlag = (reasons: readonly IgnorableReason[]): string =>

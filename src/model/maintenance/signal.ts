@@ -1,4 +1,5 @@
 import { formatDuration, joinLabels } from '../../util/format.ts';
+import { capitalize } from '../../util/strings.ts';
 import type { Message } from '../core/message.ts';
 import { isVoter, listOtherAvailableVoters, listUnqueriedVoters } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
@@ -14,14 +15,14 @@ import {
 import { describeUnseenLinks } from './peer-links.ts';
 import { describeWorstVoter } from './voter-problems.ts';
 
-/** Whether to continue a maintenance. `WAIT` clears by itself or with the next step. `STOP` needs intervention. */
+/** Whether to continue a maintenance. `STOP` needs intervention. */
 export type MaintenanceSignal = {
   /** The value in JSON. Text output uses `formatSignal`. */
   readonly word: 'GO' | 'WAIT' | 'STOP' | 'DONE';
-  /** The answer to "can I reboot?", if `word` does not imply it. It is `after` if another step comes first. */
+  /** The answer to "can I reboot?", if `word` does not imply it. It is `after` if the operator has a step to take. */
   readonly answer?: DrainAnswer | undefined;
-  /** The label of the member that the drain gate has approved. */
-  readonly approved?: string | undefined;
+  /** The members that the drain gate has approved. Any one of them can go down. */
+  readonly approved?: readonly MemberView[] | undefined;
 } & Message;
 
 /** Returns the signal in the words of the drain gate. */
@@ -37,9 +38,18 @@ const prepare = (text: string, ...shorter: string[]): MaintenanceSignal => ({
   answer: 'after',
 });
 const wait = (text: string, ...shorter: string[]): MaintenanceSignal => ({ word: 'WAIT', text, shorter });
+/** Unlike with `prepare`, the gate has not approved any member yet. */
+const instruct = (text: string, ...shorter: string[]): MaintenanceSignal => ({
+  ...wait(text, ...shorter),
+  answer: 'after',
+});
+const unknown = (text: string, ...shorter: string[]): MaintenanceSignal => ({
+  ...wait(text, ...shorter),
+  answer: 'unknown',
+});
 const stop = (text: string): MaintenanceSignal => ({ word: 'STOP', text });
 
-export const signals = { go, prepare, wait, stop };
+export const signals = { go, prepare, instruct, wait, unknown, stop };
 
 /**
  * "Keep cp-1 and cp-3 up", then shorter forms. A node that is not named reads as free, so no form names only some.
@@ -62,34 +72,35 @@ export function keepOthersUntil(view: ClusterView, member: MemberView, condition
   return wait(text, ...shorter, ...forms.map((form) => `${form}.`));
 }
 
-/** An instruction for a node that is up, in one or more forms. The other nodes must stay up meanwhile. */
-export function waitOnNode(
+/** A step for the operator on a node that is up, in one or more forms. The other nodes must stay up meanwhile. */
+export function instructOnNode(
   view: ClusterView,
   member: MemberView,
   ...instructions: readonly string[]
 ): MaintenanceSignal {
   const keep = listKeepOthersForms(view, member);
   const forms = instructions.flatMap((instruction) => keep.map((form) => `${instruction} ${form}.`));
-  const [text = '', ...shorter] = keep.length === 0 ? instructions : [...forms, keepAll];
-  return wait(text, ...shorter);
+  const [text = '', ...shorter] = [...forms, ...instructions];
+  return instruct(text, ...shorter);
 }
 
 const keepAll = 'Keep all nodes up.';
 
 export const fixFirst = 'Fix this first.';
 
-/** Applies the conditions that block every GO. This also covers the last uncordon, which bypasses the drain gate. */
+/** Applies the conditions that block every GO. */
 export function confirmGo(view: ClusterView, signal: MaintenanceSignal): MaintenanceSignal {
-  const { quorum, alarms, commitsStalledSince } = view;
-  if (quorum.healthy < quorum.needed || alarms.length > 0 || commitsStalledSince !== undefined) return stop(fixFirst);
+  const { quorum, commitsStalledSince } = view;
+  if (quorum.healthy < quorum.needed || commitsStalledSince !== undefined) return stop(fixFirst);
   const voters = view.members.filter(isVoter);
   const unseen = voters.find(({ sample }) => sample.nodeProblem !== undefined);
   if (unseen) return stop(`The node of ${unseen.label} is unknown, so a cordon would not be seen.`);
   if (!view.isLeaderWorking) return wait('Keep all nodes up until a write is committed.', keepAll);
-  const approved = voters.find(({ label }) => label === signal.approved);
-  if (approved === undefined) return signal;
-  const links = describeUnseenLinks(view, approved);
-  if (links === undefined) return { ...signal, ...addUnchecked(signal, [getDrain(view, approved)]) };
+  if (signal.approved === undefined) return signal;
+  const [approved] = signal.approved;
+  const links = approved && describeUnseenLinks(view, approved);
+  const drains = signal.approved.map((member) => getDrain(view, member));
+  if (!approved || links === undefined) return { ...signal, ...addUnchecked(signal, drains) };
   const move = `Move the leader off ${approved.label}`;
   const text = `${move}, and wait for YES: ${links}.`;
   const shorter = [text, `Move the leader; ${links}.`, `${move}, and wait for YES.`];
@@ -101,18 +112,20 @@ export function toBlockedSignal(view: ClusterView, drain: DrainAssessment): Main
   const { memberId, label, blockers, isTransient, secondsLeft } = drain;
   if (blockers.length === 0) return undefined;
   const ask = `Ask on a node before you reboot ${label}`;
-  if (view.kubernetes) return wait(`${ask}: etcdoc check --can-drain all`, `${ask}.`);
+  if (view.kubernetes) return unknown(`${ask}: etcdoc check --can-drain all`, `${ask}.`);
   const lock = describeLeftoverLock(view, drain);
-  if (lock) return { ...wait(lock.text, ...(lock.shorter ?? []), keepAll), answer: drain.answer };
+  if (lock) return instruct(lock.text, ...(lock.shorter ?? []));
   // The member's own blockers leave out its own problem, which can be the worst one.
   const lacksVoters = blockers[0]?.excess !== undefined;
   const brief = (lacksVoters && describeWorstVoter(view, view.members.filter(isVoter))) || drain.brief;
   const refused = listHeldVoters(view);
+  const labels = view.members.map((member) => member.label);
   const held = view.members.filter((member) => member.id === memberId || refused.includes(member));
   const names = listUnqueriedVoters(view).length > 0 ? 'all nodes' : joinLabels(held);
-  const detail = secondsLeft === undefined ? `: ${brief}` : ` for another ${formatDuration(secondsLeft)}`;
+  const detail = `${secondsLeft === undefined ? '' : ` for ${formatDuration(secondsLeft)}`}: ${brief}`;
   const text = `Keep ${names} up${detail}.`;
-  const shorter = names.length > 'all nodes'.length ? [`Keep all nodes up${detail}.`, keepAll] : [`Keep ${names} up.`];
+  // The reason outlasts the names, because nobody waits without one.
+  const shorter = [`Keep all nodes up${detail}.`, `${capitalize(brief, labels)}.`, keepAll];
   return { word: isTransient || secondsLeft !== undefined ? 'WAIT' : 'STOP', answer: drain.answer, text, shorter };
 }
 

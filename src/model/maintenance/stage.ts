@@ -1,23 +1,26 @@
 import { formatDuration, formatInteger, joinLabels, joinNames, plural } from '../../util/format.ts';
 import { capitalize } from '../../util/strings.ts';
-import { formatClock, hourMs } from '../../util/time.ts';
-import { isPresent } from '../core/step.ts';
-import { getDowntimeSeconds, type NodeMaintenance } from '../history/node-maintenance.ts';
+import { hourMs } from '../../util/time.ts';
+import { formatStep, isPresent } from '../core/step.ts';
+import { getDowntimeSeconds, isMaintenanceOpen, type NodeMaintenance } from '../history/node-maintenance.ts';
 import { hasResponded, isReconnecting } from '../sample/access.ts';
 import type { PodScanSample } from '../sample/kubernetes-sample.ts';
 import { isUnavailable } from '../view/members/member-state.ts';
 import { getDoneWork, type NodeSteps } from '../view/nodes/node-phase.ts';
 import { describeShortfall, isOverdue, type NodeShortfall } from '../view/nodes/node-return.ts';
-import { findOpenMaintenance, formatRebootDowntime, formatRebootProgress, isRebooting } from '../view/nodes/reboots.ts';
-import { listMissingVoters } from '../view/quorum.ts';
+import { findStartTime, formatRebootDowntime, formatRebootProgress, isRebooting } from '../view/nodes/reboots.ts';
+import { isVoter, listMissingVoters } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
-import { type DrainAssessment, getDrain } from './can-drain.ts';
+import { type DrainAssessment, formatLeaderHint, getDrain, sortWorstFirst } from './can-drain.ts';
 import { findCordonConflict, listPlannedAbsences } from './cordons.ts';
+import { listGateProblems } from './gates.ts';
+import { describeLock } from './lock.ts';
 import {
   describeNotRestarted,
   describeWork,
   findActiveMaintenance,
-  findRecentMaintenance,
+  findCompletedMaintenance,
+  findLockHolder,
   isOnlyLocalMember,
   type RollingMaintenance,
 } from './progress.ts';
@@ -25,15 +28,15 @@ import {
   confirmGo,
   fixFirst,
   formatMoveLeader,
+  instructOnNode,
   keepOthersUntil,
   listKeepOthersForms,
   type MaintenanceSignal,
   signals,
   toBlockedSignal,
-  waitOnNode,
 } from './signal.ts';
 
-const { go, prepare, wait, stop } = signals;
+const { go, prepare, wait, unknown, stop } = signals;
 
 export type MaintenanceStage = {
   readonly headline: string;
@@ -49,13 +52,16 @@ export function deriveMaintenanceStage(view: ClusterView): MaintenanceStage | un
   // Waiting does not help with encrypted nodes, because no later step can be seen.
   if (view.members.some(({ sample }) => sample.isNodeEncrypted))
     return { ...stage, goOn: stop('Nodes are encrypted in etcd, so cordons are not seen.') };
+  if (view.alarms.length > 0) return { ...stage, goOn: stop(fixFirst) };
   return stage.goOn.word === 'GO' ? { ...stage, goOn: confirmGo(view, stage.goOn) } : stage;
 }
 
-/** Returns undefined unless the last of several nodes was finished a short time ago. */
+/** Returns undefined unless every node was seen to be done a moment ago, and nothing else is in progress. */
 export function deriveEndSignal(view: ClusterView): MaintenanceSignal | undefined {
-  const maintenance = findRecentMaintenance(view);
-  if (!maintenance?.isComplete || maintenance.done.length < 2) return undefined;
+  const maintenance = findCompletedMaintenance(view);
+  if (maintenance === undefined || maintenance.done.length < 2) return undefined;
+  const hasOperation = listGateProblems(view, 'drain').some(({ id }) => ['lock', 'defrag', 'snapshot'].includes(id));
+  if (hasOperation || view.versions.length > 1 || !view.members.every(isVoter)) return undefined;
   const notRestarted = describeNotRestarted(maintenance);
   if (notRestarted)
     return {
@@ -71,25 +77,22 @@ export function deriveEndSignal(view: ClusterView): MaintenanceSignal | undefine
 }
 
 function findStage(view: ClusterView): MaintenanceStage | undefined {
-  const maintenance = findActiveMaintenance(view);
-  if (maintenance === undefined) return undefined;
+  const [maintenance, holder] = [findActiveMaintenance(view), findLockHolder(view)];
+  if (maintenance === undefined) return holder && describeLockHolder(view, holder, []);
   const conflict = view.quorum.state === 'ok' ? findCordonConflict(view) : undefined;
   if (conflict) return { headline: `${conflict.text}.`, goOn: stop(conflict.remedy) };
-  const inProgress = view.members.flatMap((member) => {
-    const steps = findOpenMaintenance(view, member);
-    return steps ? [{ member, steps }] : [];
+  const nodes = view.members.flatMap((member) => {
+    const steps = maintenance.steps.get(member.id);
+    return steps ? [{ view, member, steps }] : [];
   });
-  const current = inProgress.find(({ steps }) => steps.phase.kind === 'down') ?? inProgress[0];
-  if (current === undefined) return describeBetweenNodes(view, maintenance);
-  return describeNode({ view, next: maintenance.next, ...current });
+  const rank = ({ steps }: NodeContext) => (steps.phase.kind === 'down' ? 0 : 2 - Number(isMaintenanceOpen(steps)));
+  const [stage] = nodes.sort((a, b) => rank(a) - rank(b)).flatMap((node) => describeNode(node) ?? []);
+  return (
+    stage ?? (holder ? describeLockHolder(view, holder, maintenance.done) : describeBetweenNodes(view, maintenance))
+  );
 }
 
-type NodeContext = {
-  readonly view: ClusterView;
-  readonly member: MemberView;
-  readonly steps: NodeSteps;
-  readonly next: MemberView | undefined;
-};
+type NodeContext = { readonly view: ClusterView; readonly member: MemberView; readonly steps: NodeSteps };
 
 /** Returns undefined if the node needs nothing more. */
 function describeNode(context: NodeContext): MaintenanceStage | undefined {
@@ -101,7 +104,7 @@ function describeNode(context: NodeContext): MaintenanceStage | undefined {
     case 'drained':
       return describeDrained(context);
     case 'upgrading':
-      return { headline: `${label} is being upgraded.`, goOn: keepOthersUntil(view, member, 'is uncordoned') };
+      return { headline: `${label} is being upgraded.`, goOn: awaitUpgrade(view, member) };
     case 'down':
       return describeWhileDown(context, steps.phase.hasPodsLeft);
     case 'unconfirmed':
@@ -109,7 +112,7 @@ function describeNode(context: NodeContext): MaintenanceStage | undefined {
     case 'etcd-restarted':
       return describeDoubt(context, `etcd restarted on ${label}`, 'the node has not reported a reboot');
     case 'not-back':
-      return describeNotBack(context, steps.phase.shortfall);
+      return describeNotBack(view, member, steps.phase.shortfall, steps.backAt !== undefined);
     case 'back':
       return describeAfterReboot(context);
     case 'done':
@@ -118,15 +121,24 @@ function describeNode(context: NodeContext): MaintenanceStage | undefined {
   }
 }
 
+/** An upgrade job uncordons the node itself. */
+const awaitUpgrade = (view: ClusterView, member: MemberView): MaintenanceSignal =>
+  member.sample.node?.isUpgrading
+    ? keepOthersUntil(view, member, 'is upgraded')
+    : instructOnNode(view, member, `Uncordon ${member.label} when its upgrade is done.`);
+
 const describeOwnNode = (view: ClusterView, member: MemberView): string | undefined =>
   isOnlyLocalMember(view, member) ? `This monitor runs on ${member.label} and will stop with it.` : undefined;
 
 function describeDrained({ view, member, steps }: NodeContext): MaintenanceStage {
   const { label } = member;
   const blocked = toBlockedSignal(view, getDrain(view, member));
-  const goOn = blocked ?? { ...adviseReboot(view, member, steps), approved: label };
+  const goOn = blocked ?? { ...adviseReboot(view, member, steps), approved: [member] };
   return { headline: `${label} is drained.`, detail: describeOwnNode(view, member), goOn };
 }
+
+/** After this long without an eviction, a drain has ended early or needs help. */
+const stalledDrainMs = 60_000;
 
 function describeDrain({ view, member }: NodeContext): MaintenanceStage {
   const { label } = member;
@@ -146,14 +158,21 @@ function describeDrain({ view, member }: NodeContext): MaintenanceStage {
   const left = `${hasAllPods ? '' : 'at least '}${plural(podsLeft, '# pod is', '# pods are')} left`;
   // Pod names are too long for the headline.
   const names = lastPods.length > 0 && `Still on the node: ${joinNames(lastPods)}.`;
-  const advice = evictedAt === undefined ? `Drain ${label} before any reboot.` : `Do not reboot ${label} yet.`;
+  const advice =
+    view.at - (evictedAt ?? 0) < stalledDrainMs
+      ? wait(`Keep all nodes up until ${label} is drained.`, 'Keep all nodes up.')
+      : instructOnNode(
+          view,
+          member,
+          `${evictedAt === undefined ? 'Drain' : 'Finish the drain of'} ${label} before any reboot.`,
+        );
   const blocked = toBlockedSignal(view, drain);
   return {
     headline: `${state}: ${left}.`,
     brief: state,
     detail: [names, scan, detail ?? eviction].filter(Boolean).join(' '),
     // The end of the drain does not lift a refusal.
-    goOn: blocked?.answer === 'no' ? blocked : waitOnNode(view, member, advice),
+    goOn: blocked?.answer === 'no' ? blocked : advice,
   };
 }
 
@@ -168,26 +187,26 @@ function describePodScan({ read, total, pause, problem }: PodScanSample): string
 function waitForDrain(view: ClusterView, member: MemberView, drain: DrainAssessment): MaintenanceSignal {
   const reboot = `Reboot ${member.label} only after`;
   if (view.kubernetes)
-    return wait(
+    return unknown(
       `${reboot} the drain has finished. Ask on a node first: etcdoc check --can-drain all`,
       `${reboot} the drain has finished. Ask on a node.`,
       `${reboot} the drain.`,
     );
   // A countdown would suggest that the node is safe to reboot when it ends.
   const blocked = drain.secondsLeft === undefined ? toBlockedSignal(view, drain) : undefined;
-  return blocked ?? waitOnNode(view, member, `${reboot} kubectl drain has finished.`, `${reboot} the drain.`);
+  return blocked ?? instructOnNode(view, member, `${reboot} kubectl drain has finished.`, `${reboot} the drain.`);
 }
 
 function adviseReboot(view: ClusterView, member: MemberView, steps: NodeMaintenance): MaintenanceSignal {
-  const { label, role, unseenRestart: { startedAt = view.at } = {} } = member;
-  // A cordon that etcdoc did not see can be older than the member's process.
-  const { seenAt, cordonedAt = seenAt - hourMs } = steps;
-  if (cordonedAt < seenAt && startedAt > cordonedAt)
-    return waitOnNode(view, member, `Reboot ${label} only if that is not done yet.`);
+  const { label, role } = member;
+  const uptime = view.at - (findStartTime(member) ?? 0);
+  // A cordon without a time can be older than the member's process, so the operator gets the uptime.
+  const isRecent = steps.cordonedAt === undefined && uptime < hourMs;
+  const reboot = isRecent
+    ? `Safe to reboot ${label}. It has been up for ${formatDuration(Math.round(uptime / 1000))}.`
+    : `Reboot ${label} now.`;
   const moveFirst = `Move the leader, then reboot ${label}`;
-  return role === 'leader'
-    ? prepare(`${moveFirst}: ${formatMoveLeader(view)}`, `${moveFirst}.`)
-    : go(`Reboot ${label} now.`);
+  return role === 'leader' ? prepare(`${moveFirst}: ${formatMoveLeader(view)}`, `${moveFirst}.`) : go(reboot);
 }
 
 function describeWhileDown({ view, member, steps }: NodeContext, hasPodsLeft: boolean): MaintenanceStage {
@@ -214,11 +233,16 @@ function describeDoubt({ view, member }: NodeContext, brief: string, doubt: stri
   return {
     headline: `${brief}, but ${doubt}.`,
     brief,
-    goOn: waitOnNode(view, member, `Uncordon ${label} when its maintenance is done.`),
+    goOn: instructOnNode(view, member, `Uncordon ${label} when its maintenance is done.`),
   };
 }
 
-function describeNotBack({ view, member, steps }: NodeContext, shortfall: NodeShortfall): MaintenanceStage {
+function describeNotBack(
+  view: ClusterView,
+  member: MemberView,
+  shortfall: NodeShortfall,
+  hasRestarted: boolean,
+): MaintenanceStage {
   const named = describeShortfall(shortfall, member.label);
   const keep = listKeepOthersForms(view, member);
   const [text = `Fix ${member.label} first.`, ...shorter] = [
@@ -226,7 +250,7 @@ function describeNotBack({ view, member, steps }: NodeContext, shortfall: NodeSh
     ...keep.map((form) => `${form}.`),
   ];
   const isRunning = hasResponded(member.sample) || isReconnecting(member.sample);
-  const etcd = `etcd is ${steps.backAt === undefined ? 'running' : 'back'} on ${member.label}`;
+  const etcd = `etcd is ${hasRestarted ? 'back' : 'running'} on ${member.label}`;
   return {
     headline: isRunning ? `${etcd}, but ${describeShortfall(shortfall)}.` : `${capitalize(named)}.`,
     brief: capitalize(named),
@@ -234,69 +258,77 @@ function describeNotBack({ view, member, steps }: NodeContext, shortfall: NodeSh
   };
 }
 
-function describeAfterReboot({ view, member, steps, next }: NodeContext): MaintenanceStage {
+function describeAfterReboot({ view, member, steps }: NodeContext): MaintenanceStage {
   const { label } = member;
   const downSeconds = getDowntimeSeconds(steps);
   const back = `${label} is back${downSeconds === undefined ? '' : ` after ${formatDuration(Math.round(downSeconds))}`}`;
-  if (steps.isUpgrade) return { headline: `${back}.`, goOn: keepOthersUntil(view, member, 'is uncordoned') };
-  // The headline is not an instruction, because the line below it can say WAIT for the next node.
-  const headline = `${back} and can be uncordoned.`;
-  const brief = `${label} can be uncordoned`;
-  const blockers = next === undefined ? [] : getDrain(view, next).blockers;
-  if (view.kubernetes || (blockers.length === 1 && blockers[0]?.id === 'still-cordoned'))
-    return { headline, brief, goOn: waitOnNode(view, member, `Uncordon ${label}.`) };
-  if (next !== undefined) return { headline, brief, goOn: assessNextNode(view, next) };
-  const { healthy, needed, voters } = view.quorum;
-  if (healthy < voters && healthy <= needed) return { headline, goOn: stop(fixFirst) };
-  return { headline, goOn: prepare(`Uncordon ${label}${voters > 1 ? '. It is the last node' : ''}.`) };
-}
-
-function describeBetweenNodes(view: ClusterView, maintenance: RollingMaintenance): MaintenanceStage | undefined {
-  const { done, next, steps, doubt, unseen } = maintenance;
-  for (const member of view.members) {
-    const own = steps.get(member.id);
-    const stage = own && describeNode({ view, member, steps: own, next });
-    if (stage !== undefined) return stage;
-  }
-  if (next === undefined) return undefined;
-  const notRestarted = describeNotRestarted(maintenance);
-  const count = `${doubt ? 'At least ' : ''}${done.length} of ${view.quorum.voters} nodes ${plural(done, 'is', 'are')} done.`;
-  // The operator can also have given up after the first cordon.
-  const isOnlyStep = notRestarted !== undefined && done.length === 1;
-  const headline = isOnlyStep ? `${notRestarted}.` : count;
-  const notRebooted = done.filter(({ id }) => getDoneWork(steps.get(id)) === 'etcd-restart');
-  const known = [
-    notRebooted.length > 0 && `etcd restarted on ${joinLabels(notRebooted)}, but no reboot was reported`,
-    !isOnlyStep && notRestarted,
-    ...unseen.map(
-      ({ node, hasRebooted, seenAt }) =>
-        `${node} was ${hasRebooted ? 'rebooted' : 'restarted'} at ${formatClock(seenAt)}`,
-    ),
-  ].filter(isPresent);
-  const detail = known.length === 0 ? undefined : `${known.join('; ')}.`;
-  const goOn = assessNextNode(view, next);
-  if (doubt === undefined || (goOn.word !== 'GO' && !view.kubernetes)) return { headline, detail, goOn };
-  const advice = `Check whether ${next.label} is done`;
-  return { headline, detail, goOn: wait(`${advice}: ${doubt}.`, `${advice}.`) };
-}
-
-function assessNextNode(view: ClusterView, next: MemberView): MaintenanceSignal {
-  if (isUnavailable(next)) return stopUntilBack(view, next);
-  const drain = getDrain(view, next);
-  return toBlockedSignal(view, drain) ?? { ...adviseNextNode(view, next, drain), approved: next.label };
-}
-
-function adviseNextNode(view: ClusterView, next: MemberView, drain: DrainAssessment): MaintenanceSignal {
-  const text = `${next.label} is next.`;
-  const move = `${text} Move the leader first`;
-  const signal = drain.leader ? prepare(`${move}: ${formatMoveLeader(view)}`, `${move}.`) : go(text);
-  if (!isOnlyLocalMember(view, next)) return signal;
-  const local = `${drain.leader ? `${move}.` : text} This monitor runs on ${next.label}`;
+  if (steps.isUpgrade) return { headline: `${back}.`, goOn: awaitUpgrade(view, member) };
+  const [failed] = listMissingVoters(view);
   return {
-    ...signal,
-    text: `${local}, so start it again after the boot.`,
-    shorter: [`${local}.`, ...(signal.shorter ?? [])],
+    headline: `${back} and can be uncordoned.`,
+    brief: `${label} can be uncordoned`,
+    goOn: failed ? stopUntilBack(view, failed) : instructOnNode(view, member, `Uncordon ${label}.`),
   };
+}
+
+/** The lock announces a restart like a cordon does, but says nothing about a drain. */
+function describeLockHolder(view: ClusterView, member: MemberView, done: readonly MemberView[]): MaintenanceStage {
+  const { label, lockedStop, shortfall } = member;
+  const { lock, hasRestarted } = view.lockProgress ?? {};
+  if (lockedStop && isRebooting(view, member))
+    return {
+      headline: `${label} has been down as planned ${formatRebootDowntime(view, lockedStop)}.`,
+      goOn: keepOthersUntil(view, member, 'is back'),
+    };
+  if (isUnavailable(member)) return { headline: `${label} is down.`, goOn: stopUntilBack(view, member) };
+  if (shortfall && hasRestarted) return describeNotBack(view, member, shortfall, true);
+  if (hasRestarted) return { headline: `${label} is back.`, goOn: assessNextNodes(view, [...done, member]) };
+  return {
+    headline: `${label} holds the maintenance lock.`,
+    detail: lock && capitalize(formatStep(describeLock(lock, view).release)),
+    goOn: toBlockedSignal(view, getDrain(view, member)) ?? adviseNextNodes(view, [member]),
+  };
+}
+
+function describeBetweenNodes(view: ClusterView, maintenance: RollingMaintenance): MaintenanceStage {
+  const { done, steps } = maintenance;
+  const notRestarted = describeNotRestarted(maintenance);
+  const restarted = done.filter(({ id }) => getDoneWork(steps.get(id)) !== 'drain');
+  const notRebooted = done.filter(({ id }) => getDoneWork(steps.get(id)) === 'etcd-restart');
+  const finished = restarted.length > 0 && `${joinLabels(restarted)} ${plural(restarted, 'is', 'are')} done`;
+  const doubt = notRebooted.length > 0 && `etcd restarted on ${joinLabels(notRebooted)}, but no reboot was reported`;
+  const [first = 'No node is cordoned', ...details] = [finished, notRestarted, doubt].filter(isPresent);
+  return {
+    headline: `${first}.`,
+    detail: details.length === 0 ? undefined : `${details.join('; ')}.`,
+    goOn: assessNextNodes(view, done),
+  };
+}
+
+/** Gives the gate's answer for the other voters. Some can be done too, if that happened before the history began. */
+function assessNextNodes(view: ClusterView, done: readonly MemberView[]): MaintenanceSignal {
+  const voters = view.members.filter(isVoter);
+  const left = voters.filter((member) => !done.includes(member));
+  const candidates = left.length > 0 ? left : voters;
+  const down = candidates.find(isUnavailable);
+  if (down) return stopUntilBack(view, down);
+  const allowed = candidates.filter((member) => getDrain(view, member).blockers.length === 0);
+  const [worst] = sortWorstFirst(candidates.map((member) => getDrain(view, member)));
+  return (allowed.length === 0 && worst && toBlockedSignal(view, worst)) || adviseNextNodes(view, allowed);
+}
+
+function adviseNextNodes(view: ClusterView, allowed: readonly MemberView[]): MaintenanceSignal {
+  const followers = allowed.filter(({ role }) => role !== 'leader');
+  if (followers.length === 0) {
+    const move = `Move the leader before you take down ${joinLabels(allowed)}`;
+    return {
+      ...prepare(`${move}: ${formatMoveLeader(view)}`, `${move}.`, 'Move the leader first.'),
+      approved: allowed,
+    };
+  }
+  const text = `Safe to take down ${joinLabels(followers, 'or')}.`;
+  const hint = formatLeaderHint(allowed.map((member) => getDrain(view, member)));
+  return { ...go(text + hint, text, `${followers[0]?.label} can go next.`), approved: followers };
 }
 
 /** A member that reboots as planned returns by itself, so the voters that have failed beside it come first. */

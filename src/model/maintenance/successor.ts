@@ -1,4 +1,6 @@
 import type { Facts } from '../view/facts.ts';
+import { findLeader } from '../view/members/members.ts';
+import { findStartTime } from '../view/nodes/reboots.ts';
 import { isVoter } from '../view/quorum.ts';
 import type { MemberView } from '../view/view.ts';
 import { findUsualDistance, listReachableMembers } from './peer-links.ts';
@@ -10,6 +12,10 @@ export function pickSuccessor(facts: Facts): MemberView | undefined {
     .filter((member) => member.role === 'follower' && explainIneligibility(member) === undefined && isCaughtUp(member))
     .map((member) => ({ member, followers: countFollowers(member, facts) }))
     .filter(({ followers }) => followers >= facts.quorum.needed);
+  const done = findLastDone(
+    facts,
+    candidates.map(({ member }) => member),
+  );
   return candidates.toSorted(
     ({ member: a, followers: followersA }, { member: b, followers: followersB }) =>
       followersB - followersA ||
@@ -19,9 +25,19 @@ export function pickSuccessor(facts: Facts): MemberView | undefined {
       Number(a.reads !== 'served') - Number(b.reads !== 'served') ||
       Number(isRecentlyStarted(a)) - Number(isRecentlyStarted(b)) ||
       Number(isDistant(a, facts)) - Number(isDistant(b, facts)) ||
+      Number(b === done) - Number(a === done) ||
       // The member with the least unused space is the last to need a defragmentation.
       measureUnusedBytes(a) - measureUnusedBytes(b),
   )[0]?.member;
+}
+
+/** While the leader is prepared for maintenance, the follower that started last is the one that will stay up. */
+function findLastDone(facts: Facts, followers: readonly MemberView[]): MemberView | undefined {
+  const leader = findLeader(facts.members);
+  if (leader === undefined || !(leader.sample.node?.cordoned || facts.lock?.memberId === leader.id)) return undefined;
+  const getStart = (member: MemberView) => findStartTime(member) ?? 0;
+  const restarted = followers.filter((member) => getStart(member) > getStart(leader));
+  return restarted.sort((a, b) => getStart(b) - getStart(a))[0];
 }
 
 /** Returns the successor if moving the leader there would help a struggling leader. */

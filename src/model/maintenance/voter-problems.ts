@@ -74,8 +74,8 @@ const minor = { isTransient: true, isMinor: true };
 const latency = { ...minor, isLatency: true };
 
 function describeStarvation({ shortage: { kind }, isMeasured }: Starvation): string {
-  if (kind === 'cpu-or-network') return 'responds slowly';
-  return `is ${isMeasured ? '' : 'probably '}${kind === 'memory' ? 'short of memory' : 'starved of CPU'}`;
+  if (!isMeasured) return 'responds slowly';
+  return `is ${kind === 'memory' ? 'short of memory' : 'starved of CPU'}`;
 }
 
 /** "cp-2 is SLOW (...)". A failed voter comes first, and then the one that the headline's cause is about. */
@@ -130,7 +130,7 @@ const issueProblems: Readonly<Record<MemberIssue, (member: MemberView) => VoterP
   unheard: () => ({ ...minor, text: 'does not reach the leader' }),
   'packet-loss': ({ packetLoss }) => ({
     ...latency,
-    text: `${packetLoss?.isMeasured ? '' : 'possibly '}loses packets`,
+    text: packetLoss?.isMeasured ? 'loses packets' : 'has delayed responses',
   }),
   starved: ({ starvation }) => starvation && { ...latency, text: describeStarvation(starvation) },
   flapping: () => ({ ...minor, text: 'keeps dropping out' }),

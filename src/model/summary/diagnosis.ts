@@ -1,5 +1,5 @@
 import { memoizeRecent } from '../../util/collections.ts';
-import { formatDuration, joinLabelsWithCommas, joinNames, plural } from '../../util/format.ts';
+import { formatDuration, joinLabels, joinLabelsWithCommas, joinNames, plural } from '../../util/format.ts';
 import { capitalize } from '../../util/strings.ts';
 import { formatClock } from '../../util/time.ts';
 import { findCauseDefinition } from '../causes/causes.ts';
@@ -12,7 +12,7 @@ import { timings } from '../core/timings.ts';
 import { isMaintenanceOpen } from '../history/node-maintenance.ts';
 import { listDrains, sortWorstFirst } from '../maintenance/can-drain.ts';
 import { summarizeEndedMaintenance } from '../maintenance/progress.ts';
-import type { MaintenanceSignal } from '../maintenance/signal.ts';
+import { type MaintenanceSignal, signals } from '../maintenance/signal.ts';
 import { deriveEndSignal, deriveMaintenanceStage } from '../maintenance/stage.ts';
 import { describeWorstVoter, findVoterProblem } from '../maintenance/voter-problems.ts';
 import { areMembersKnown, findLabelById, isReconnecting } from '../sample/access.ts';
@@ -70,8 +70,7 @@ export const getDiagnosis: (view: ClusterView) => Diagnosis = memoizeRecent(diag
 function diagnose(view: ClusterView): Diagnosis {
   const state = findClusterState(view);
   const stage = deriveMaintenanceStage(view);
-  const signal = stage?.goOn ?? deriveEndSignal(view);
-  const goOn = signal?.word === 'GO' || signal?.word === 'DONE' ? (waitForFault(view, signal) ?? signal) : signal;
+  const goOn = withholdApproval(view, stage?.goOn ?? deriveEndSignal(view));
   const notes = view.causes.flatMap(({ cause, severity, headline }) =>
     severity === 'info' && findCauseDefinition({ cause })?.isNote ? [headline] : [],
   );
@@ -86,7 +85,7 @@ function diagnose(view: ClusterView): Diagnosis {
       ...addRecentPast(view, heading, ended === undefined),
       effect: view.kubernetes ? needsNodeShell : '',
       notes: notes.filter((note) => note !== unused),
-      goOn: signal,
+      goOn,
     };
   }
   if (state.level !== 'ok') return { ...addFallbackReason(view, diagnoseProblems(view, state, notes)), goOn };
@@ -133,37 +132,38 @@ function addRecentPast(view: ClusterView, { isRoutine, ...heading }: Heading, is
  * The drain gate can approve a member despite a fault: its own, or one that a larger cluster tolerates. Line 2 then
  * gives the gate's answer, but without `GO`. A warning is a fault only if a voter that must stay up struggles.
  */
-function waitForFault(view: ClusterView, { approved }: MaintenanceSignal): MaintenanceSignal | undefined {
+function withholdApproval(view: ClusterView, signal: MaintenanceSignal | undefined): MaintenanceSignal | undefined {
+  if (signal?.word !== 'GO' && signal?.word !== 'DONE') return signal;
+  const { approved = [] } = signal;
   const { verdict } = assessCluster(omitStanding(view));
   const voters = view.members.filter(isVoter);
+  const isNeeded = (member: MemberView) => approved.length !== 1 || !approved.includes(member);
   // Line 1 does not show such a fault if its check is disabled.
   const hasFault = voters.some((member) => {
     const problem = member.sample.node?.cordoned ? undefined : findVoterProblem(member);
     // The cluster does not rely on the member that goes down next, so it can be slow.
-    return problem !== undefined && !(problem.isMinor && member.label === approved);
+    return problem !== undefined && (!problem.isMinor || isNeeded(member));
   });
   const fault = hasFault ? describeWorstVoter(view, voters) : undefined;
-  if (fault === undefined && !blamesNeededVoter(view, approved) && verdict !== 'unhealthy' && verdict !== 'unknown')
-    return undefined;
-  const check = 'Check the problem first.';
-  if (approved === undefined || verdict === 'unknown')
-    return {
-      word: 'WAIT',
-      text: `Keep all nodes up${fault ? `: ${fault}` : ' until the problem is resolved'}.`,
-      shorter: [check],
-    };
-  const answer = `drain-ready allows ${approved}, but`;
+  const isBlamed = approved.length > 0 && blamesVoter(view, voters.filter(isNeeded));
+  if (fault === undefined && !isBlamed && verdict !== 'unhealthy' && verdict !== 'unknown') return signal;
+  if (signal.word === 'DONE') return undefined;
+  if (verdict === 'unknown') return signals.unknown('Keep all nodes up: the state of the cluster is unknown.');
+  const answer = `drain-ready allows ${joinLabels(approved, 'or')}, but`;
   const general = `${answer} check the problem first.`;
-  return { word: 'WAIT', text: fault ? `${answer} ${fault}. Check that first.` : general, shorter: [general, check] };
+  return signals.instruct(
+    fault ? `${answer} ${fault}. Check that first.` : general,
+    general,
+    'Check the problem first.',
+  );
 }
 
 /** Covers what the gate ignores by design, such as a custom threshold or failing client requests. */
-function blamesNeededVoter(view: ClusterView, approved: string | undefined): boolean {
-  const [first] = approved === undefined ? [] : rankProblems(view, undefined);
+function blamesVoter(view: ClusterView, needed: readonly MemberView[]): boolean {
+  const [first] = rankProblems(view, undefined);
   if (first === undefined || first.isStanding) return false;
   const findings = 'check' in first.source ? [first.source] : first.source.explains;
-  const isNeeded = (id: string | undefined) =>
-    view.members.some((member) => member.id === id && member.label !== approved && isVoter(member));
+  const isNeeded = (id: string | undefined) => needed.some((member) => member.id === id);
   const faults = findings.filter(({ severity }) => severity !== 'info');
   if (view.members.some(({ id }) => id === first.subject)) return faults.length > 0 && isNeeded(first.subject);
   // A problem of several members, such as a slow network, has a finding for each.

@@ -17,9 +17,9 @@ export function adviseOnMissingMetrics({ members, configFile }: ClusterView): Me
     };
   const hidden = listOutOfReach(members);
   if (hidden.length > 0) return adviseOnAccess(hidden);
-  const missing = members.filter(({ sample, unseenRestart }) => {
+  const missing = members.filter(({ sample, hasServedMetrics }) => {
     const isLate = sample.tunnelError?.code === 'tunnel-opening' || findStalledScrapeUrl(sample) !== undefined;
-    return sample.status && sample.metricsError && unseenRestart?.startedAt === undefined && !isLate;
+    return sample.status && sample.metricsError && !hasServedMetrics && !isLate;
   });
   if (missing.length === 0) return undefined;
   // RKE2 and K3s add a suffix to the member names, which also identifies them from another host.

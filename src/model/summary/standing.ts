@@ -4,6 +4,7 @@ import { findCheck } from '../checks/custom-thresholds.ts';
 import { listForms, type Message } from '../core/message.ts';
 import { compareSeverity, getWorstSeverity } from '../core/severity.ts';
 import { countStalls } from '../history/stalls.ts';
+import { getMetric } from '../metrics/custom-metrics.ts';
 import type { Cause } from '../view/cause.ts';
 import type { Finding } from '../view/finding.ts';
 import type { ClusterView } from '../view/view.ts';
@@ -29,9 +30,15 @@ export const omitStanding = (view: ClusterView): ClusterView => ({
   causes: view.causes.filter((cause) => !isStanding(cause)),
 });
 
-/** One line for the usual latencies and the earlier stalls. Modest disks come first, because they cause the rest. */
+/** Of all that is usual for a cluster, only a disk that misses etcd's guideline is worth a row. */
+export function isModestDisk({ check, isUsual }: Finding): boolean {
+  const metric = isUsual ? findCheck(check)?.metric : undefined;
+  return metric !== undefined && getMetric(undefined, metric).latency === 'disk';
+}
+
+/** One line for modest disks and their earlier stalls. */
 export function describeUsualLatency({ findings, members }: ClusterView): Message | undefined {
-  const usual = findings.find(({ isUsual }) => isUsual);
+  const usual = findings.find(isModestDisk);
   const stalled = members.filter(
     ({ id, sample }) =>
       findings.some(({ check, subject }) => check === 'past-trouble' && subject === id) && countStalls(sample),

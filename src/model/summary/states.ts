@@ -4,7 +4,7 @@ import { findCauseDefinition } from '../causes/causes.ts';
 import { describeLearners } from '../checks/members/membership.ts';
 import { describeLeaderlessEndpoints } from '../checks/raft/quorum.ts';
 import { describeNospaceImpact } from '../checks/storage/alarms.ts';
-import { findActiveMaintenance } from '../maintenance/progress.ts';
+import { isInMaintenance } from '../maintenance/progress.ts';
 import { findVoterProblem } from '../maintenance/voter-problems.ts';
 import { areAlarmsHidden, areMembersKnown, isReconnecting, isUnobservable, seesLeader } from '../sample/access.ts';
 import { findDenialReason } from '../sample/connection-errors.ts';
@@ -164,7 +164,7 @@ const clusterStates: readonly StateDefinition[] = [
     level: 'ok',
     isInformational: true,
     // Listed before the states that a planned reboot alone would trigger.
-    applies: (view) => findActiveMaintenance(view) !== undefined && isHealthyExceptReboot(omitStanding(view)),
+    applies: (view) => isInMaintenance(view) && isHealthyExceptReboot(omitStanding(view)),
     headline: () => 'Nodes are in maintenance.',
     stillWorks: (view) => {
       const { healthy, unknown = 0, voters } = view.quorum;

@@ -12,6 +12,7 @@ import type { EventEntry } from '../view/finding.ts';
 import { classifyLeaderChange } from '../view/leadership.ts';
 import { describePastSources } from '../view/past.ts';
 import type { TimelineEntry } from '../view/timeline-entry.ts';
+import { sourcesEntryId } from '../view/timeline-entry.ts';
 import { type DowntimeFacts, type DowntimeGroup, groupDowntime, isOverlapping } from './downtime.ts';
 import { describeDowntime } from './downtime-labels.ts';
 import { buildLabel, listOrCount } from './labels.ts';
@@ -162,5 +163,5 @@ function listPastNotes(moment: Moment, names: Names): readonly TimelineEntry[] {
   // The note has the time at which the files begin, so a small pane shows their events first.
   const starts = [facts.log?.from, facts.wal?.ticks[0]?.[0]].filter((at) => at !== undefined);
   const from = starts.length > 0 ? Math.min(...starts) : until - lookBackSeconds * 1000;
-  return [...entries, toNote('sources', from, { text, shorter, short: shorter.at(-1) ?? text })];
+  return [...entries, { ...toNote('', from, { text, shorter, short: shorter.at(-1) ?? text }), id: sourcesEntryId }];
 }

@@ -146,7 +146,7 @@ function describeMembers({ absences, outages }: DowntimeGroup, moment: Moment, h
   for (const [name, own] of Map.groupBy(absences, (one) => one.name))
     namesByFigure.getOrInsert(formatFigure(own), []).push(name);
   const known = Array.from(namesByFigure, ([figure, names]) => `${listOrCount(names, 'members')} ${figure}`);
-  // etcd logs nothing about a frozen peer. With three voters, a lost quorum means that neither peer responded.
+  // Older releases log no frozen peer. With three voters, a lost quorum means that neither peer responded.
   const localId = getPast(moment)?.facts.memberId;
   const peers = moment.sample.members.filter((member) => !isLearner(member) && member.id !== localId);
   const isLogged = outages.every(({ source, reason }) => source === 'log' && reason === 'quorum-lost');

@@ -77,7 +77,10 @@ function listEndedPacketLosses(moment: Moment): readonly Disturbance[] {
   const losses = moment.sample.members.flatMap(({ id }) => {
     const last = findLastPacketLoss(moment, id, afterEffectSeconds);
     if (last === undefined) return [];
-    return { text: `packets were ${findPacketLoss(last, id)?.isMeasured ? '' : 'possibly '}lost`, endedAt: last.at };
+    return {
+      text: findPacketLoss(last, id)?.isMeasured ? 'packets were lost' : 'responses were delayed',
+      endedAt: last.at,
+    };
   });
   return losses.some(({ endedAt }) => endedAt === moment.at) ? [] : losses;
 }

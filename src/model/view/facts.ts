@@ -207,7 +207,7 @@ function deriveMemberView(evidence: MemberEvidence, leader: Facts['leader']): Me
     ageSeconds: measureResponseAge(context),
     observedUptimeSeconds: measureObservedUptime(context),
     startedAt: getLocalStartTime(member.metrics),
-    unseenRestart: moment.memberChanges(member.id, 'unseenRestart').at(-1)?.value,
+    hasServedMetrics: moment.memberChanges(member.id, 'access').some(({ value }) => value === 'full'),
     recalledUptimeSeconds: recallUptime(context),
     restartedAt: findLastStart(episodes)?.at,
     lastOutcome: episodes.findLast(({ kind, end }) => kind !== 'cut-off' && end !== undefined)?.outcome,

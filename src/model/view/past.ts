@@ -9,8 +9,6 @@ export type PastView = {
   readonly sources: string;
   /** The write rate is known from this wall time on. */
   readonly writesFrom: number | undefined;
-  /** The nodes that were cordoned at any time since `writesFrom`. Undefined if the WAL could lack one. */
-  readonly cordonedNodes: readonly string[] | undefined;
 };
 
 type Members = Parameters<typeof findLabelById>[0];
@@ -18,14 +16,9 @@ type Members = Parameters<typeof findLabelById>[0];
 export function derivePastView(moment: Moment, members: Members): PastView | undefined {
   const past = getPast(moment);
   if (past === undefined) return undefined;
-  const { ticks, events } = past.facts.wal ?? {};
-  const isComplete = events?.every(({ kind }) => kind !== 'hole');
   return {
     sources: describePastSources(past, findLabelById(members, past.facts.memberId ?? '')).text,
-    writesFrom: ticks?.[0]?.[0],
-    cordonedNodes: isComplete
-      ? events?.flatMap(({ kind, node }) => (kind === 'reboot' ? [] : (node ?? [])))
-      : undefined,
+    writesFrom: past.facts.wal?.ticks[0]?.[0],
   };
 }
 

@@ -45,6 +45,12 @@ export type TimelineEntry = {
   readonly omittedEvents?: number | undefined;
 };
 
+export const sourcesEntryId = 'past sources';
+
+/** Whether the entry says when etcdoc started or what it has read, rather than what the cluster did. */
+export const isAboutMonitor = ({ id, events }: TimelineEntry): boolean =>
+  id === sourcesEntryId || events[0]?.category === 'start';
+
 /** `text` is a sentence that continues with the age of the entry's end. */
 type Recap = {
   readonly text: string;

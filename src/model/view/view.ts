@@ -3,7 +3,6 @@ import type { IgnorableReason, RuleSetId } from '../core/option-values.ts';
 import type { Reading } from '../core/reading.ts';
 import type { Level } from '../core/severity.ts';
 import type { RestartOutcome } from '../history/episodes/restart-detector.ts';
-import type { UnseenRestart } from '../history/episodes/unseen-restart.ts';
 import type { LeaderLosses } from '../history/leader-losses.ts';
 import type { LockProgress } from '../history/lock-progress.ts';
 import type { ValueChange } from '../history/store/value-changes.ts';
@@ -232,7 +231,8 @@ export type MemberView = {
   readonly observedUptimeSeconds?: number | undefined;
   /** When the process started, in epoch ms on the local clock. */
   readonly startedAt?: number | undefined;
-  readonly unseenRestart?: UnseenRestart | undefined;
+  /** Whether any sample had its metrics. */
+  readonly hasServedMetrics?: boolean | undefined;
   /** The uptime according to a recent metrics page on the same connection. */
   readonly recalledUptimeSeconds?: number | undefined;
   /** When the last restart was proven, in epoch ms. */

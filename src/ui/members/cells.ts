@@ -2,6 +2,7 @@ import { defaultWindowSeconds } from '../../model/core/option-values.ts';
 import { getShownValue, hasNoQuota, type Reading } from '../../model/core/reading.ts';
 import { getSeverityMarker, isBreached } from '../../model/core/severity.ts';
 import { answerLabels, getDrain } from '../../model/maintenance/can-drain.ts';
+import { findActiveLock } from '../../model/maintenance/lock.ts';
 import type { RollingMaintenance } from '../../model/maintenance/progress.ts';
 import { getReading } from '../../model/metrics/custom-metrics.ts';
 import type { MetricEntry } from '../../model/metrics/registry/entry.ts';
@@ -9,8 +10,7 @@ import type { MetricId } from '../../model/metrics/registry.ts';
 import { formatApplyLag } from '../../model/view/members/health.ts';
 import type { NodeSteps } from '../../model/view/nodes/node-phase.ts';
 import { isOverdue } from '../../model/view/nodes/node-return.ts';
-import { isRebooting, measureRebootSeconds } from '../../model/view/nodes/reboots.ts';
-import { isVoter } from '../../model/view/quorum.ts';
+import { findStartTime, isRebooting, measureRebootSeconds } from '../../model/view/nodes/reboots.ts';
 import type { ClusterView, MemberRole, MemberView } from '../../model/view/view.ts';
 import { fitText, measureWidth } from '../../text/width.ts';
 import { formatBytes, formatDuration, formatRatio } from '../../util/format.ts';
@@ -102,6 +102,9 @@ export function drawSparklines(
 export function drawValue(context: PaneContext, member: MemberView, column: MemberColumn): Span {
   if (hasSparkline(column) && getReading(member, column.key).unknown?.reason === 'no-observations' && isIdle(context))
     return span(`idle${' '.repeat(markerColumns)}`, 'dim');
+  const startedAt = column.key === 'uptimeSeconds' && member.access !== 'down' ? findStartTime(member) : undefined;
+  if (startedAt !== undefined && member.readings.uptimeSeconds.value === undefined)
+    return clippedSpan(formatDuration(Math.max(0, Math.round((context.view.at - startedAt) / 1000))), column.width);
   const { text, tone } = selectContent(member, column, context.display);
   return clippedSpan(text, column.width, tone);
 }
@@ -174,9 +177,9 @@ const roleLabels: Readonly<Record<MemberRole, string>> = {
 };
 
 /** Draws the maintenance progress of a member's node. The event log has the time of each step. */
-export function drawNodeStep(view: ClusterView, member: MemberView, maintenance: RollingMaintenance): Span {
-  const steps = maintenance.steps.get(member.id);
-  const [text, tone] = steps ? describeSteps(view, member, steps) : describeWaiting(member, maintenance);
+export function drawNodeStep(view: ClusterView, member: MemberView, maintenance: RollingMaintenance | undefined): Span {
+  const steps = maintenance?.steps.get(member.id);
+  const [text, tone] = steps ? describeSteps(view, member, steps) : describeUncordoned(view, member);
   return clippedSpan(text, stepColumns, tone);
 }
 
@@ -188,11 +191,12 @@ export function drawSafeToDrain(view: ClusterView, member: MemberView): Span {
   return span(answerLabels[answer]);
 }
 
-function describeWaiting(member: MemberView, { next }: RollingMaintenance): [string, Tone] {
+/** A node without a watched step is not called pending, because it can have been done earlier. */
+function describeUncordoned(view: ClusterView, member: MemberView): [string, Tone] {
   const { node, nodeProblem, isNodeEncrypted } = member.sample;
   if (nodeProblem) return [isNodeEncrypted ? 'node encrypted' : 'node unknown', 'dim'];
   if (member.shortfall || node?.ready === false) return describeMissing(member);
-  return member === next ? ['next', 'plain'] : [isVoter(member) ? 'pending' : '-', 'dim'];
+  return findActiveLock(view)?.memberId === member.id ? ['locked', 'accent'] : ['-', 'dim'];
 }
 
 function describeMissing({ shortfall }: MemberView): [string, Tone] {
@@ -223,7 +227,7 @@ function describeSteps(view: ClusterView, member: MemberView, steps: NodeSteps):
     case 'done':
       return ['done', 'dim'];
     case 'reverted':
-      return ['pending', 'dim'];
+      return ['-', 'dim'];
   }
 }
 

@@ -1,7 +1,7 @@
-import { findActiveMaintenance } from '../../model/maintenance/progress.ts';
 import { type AnyMetricId, getMetric, listCustomMetricIds } from '../../model/metrics/custom-metrics.ts';
 import type { MetricEntry } from '../../model/metrics/registry/entry.ts';
 import { type MetricId, metricIds, metricRegistry } from '../../model/metrics/registry.ts';
+import { getDiagnosis } from '../../model/summary/diagnosis.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import { measureWidth } from '../../text/width.ts';
 import type { Display } from '../pane.ts';
@@ -67,6 +67,7 @@ export const quotaColumns = '999M / 8.0G 100%!!'.length;
 const sparkValueColumns = ' 127 ms!!'.length;
 const gap = 2;
 const drainWeight = 89;
+const stepWeight = 200;
 
 /** The sparklines shrink to make room for a column, but only as far as its weight justifies. */
 function getMinSpark(weight: number): number {
@@ -84,26 +85,28 @@ export function fitTableShape(
 ): TableShape {
   const maxLabelWidth = Math.max(6, ...view.members.map(({ label }) => measureWidth(sanitize(label, display))));
   const name = Math.min(maxLabelWidth, Math.max(10, columns >> 3));
-  const hasStep = findActiveMaintenance(view) !== undefined;
+  const isPlanned = getDiagnosis(view).goOn !== undefined;
   const sized = listAllColumns(view).flatMap((column) =>
     (toggles[column.key] ?? isRelevant(column, view)) ? resize(column, columns) : [],
   );
   const visible = new Set<object>(sized.filter(hasSparkline));
   const sparks = visible.size;
-  let remaining = columns - 2 - name - (hasStep ? stepColumns + 1 : 0) - sparks * (gap + sparkValueColumns);
+  let remaining = columns - 2 - name - sparks * (gap + sparkValueColumns);
   const role = remaining - 10 >= sparks * 4 ? 9 : 0;
-  remaining -= role > 0 ? role + gap : Number(hasStep);
+  remaining -= role > 0 ? role + gap : 0;
+  const step = { key: 'step', width: stepColumns - 1, weight: stepWeight };
   const drain = { key: 'safe', width: drainColumns, weight: drainWeight };
   const usual = { key: 'usual', width: usualColumns - 1, weight: 85 };
   const wantsUsual = sized.some(({ key }) => key === 'walFsyncP99') && view.members.some(hasUnusualFsync);
-  // The measurement behind a refusal of the drain gate stays visible.
-  const isPinned = (key: string) =>
-    toggles[key] || (hasStep && view.members.some(({ slowness }) => slowness?.metric === key));
+  // A maintenance shows which nodes are done, and the measurement behind a refusal of the drain gate.
+  const isEvidence = (key: string) =>
+    key === 'uptimeSeconds' || key === 'version' || view.members.some(({ slowness }) => slowness?.metric === key);
+  const isPinned = (key: string) => toggles[key] || (isPlanned && isEvidence(key));
   const weigh = ({ key, weight }: typeof drain) =>
     weight + (isPinned(key) ? pinnedWeight : 0) + (key === 'version' && view.versions.length > 1 ? 38 : 0);
   const optional = [
     ...sized.filter((column) => !visible.has(column)),
-    ...(hasStep ? [drain] : []),
+    ...(isPlanned ? [step, drain] : []),
     ...(wantsUsual ? [usual] : []),
   ];
   for (const column of optional.toSorted((a, b) => weigh(b) - weigh(a))) {
@@ -117,7 +120,7 @@ export function fitTableShape(
     name,
     role,
     spark,
-    hasStep,
+    hasStep: visible.has(step),
     hasDrain: visible.has(drain),
     hasUsual: visible.has(usual),
     columns: sized.filter((column) => visible.has(column)),

@@ -3,7 +3,7 @@ import { Box } from 'ink';
 import InkTable, { type CellProps } from 'ink-table';
 import { createContext, memo, type ReactElement, use } from 'react';
 import { isBreached } from '../../model/core/severity.ts';
-import { findActiveMaintenance, type RollingMaintenance } from '../../model/maintenance/progress.ts';
+import { findRecentMaintenance, type RollingMaintenance } from '../../model/maintenance/progress.ts';
 import { hasOnlyTunnel, isHostUnreachable } from '../../model/sample/access.ts';
 import type { ErrorKind } from '../../model/sample/sample.ts';
 import { getCurrentState, hasIssue } from '../../model/view/members/member-state.ts';
@@ -110,7 +110,7 @@ export function selectMembers(context: PaneContext): MembersProps {
     shape.columns.filter(hasSparkline).map(({ key }) => [key, drawSparklines(context, members, key, shape.spark)]),
   );
   const columns = buildTableColumns(context, shape, orderMembers(view, state).length - members.length, sparklines);
-  const table = { shape, columns, sparklines, maintenance: findActiveMaintenance(view) };
+  const table = { shape, columns, sparklines, maintenance: findRecentMaintenance(view) };
   return { area, columns, rows: members.map((member) => buildMemberRow(context, member, table)) };
 }
 
@@ -142,7 +142,7 @@ export function buildTableColumns(
   return [
     ...leftAligned('name', shape.role > 0 || count === '' ? '  MEMBER' : `  ${count}`, shape.name + 2, 0),
     ...leftAligned('role', count === '' ? 'ROLE' : `${count} more`, shape.role, 2),
-    ...leftAligned('step', 'STEP', shape.hasStep ? stepColumns : 0, shape.role > 0 ? 1 : 2),
+    ...leftAligned('step', 'STEP', shape.hasStep ? stepColumns : 0, 1),
     ...shape.columns.flatMap((column): TableColumn[] => {
       const { column: sorted, inverted } = context.state.sort;
       const arrow = inverted ? '^' : 'v';
@@ -170,8 +170,8 @@ function buildMemberRow(
   const { view } = context;
   const getSparkline = (key: string) => sparklines.get(key)?.lines.get(member.id) ?? [];
   const cells: Record<string, Line> = { name: drawName(context, member, shape), role: [drawRole(member, shape.role)] };
-  if (maintenance) cells.step = [drawNodeStep(view, member, maintenance)];
-  const problem = isRebooting(view, member) && maintenance ? undefined : describeProblem(member);
+  if (shape.hasStep) cells.step = [drawNodeStep(view, member, maintenance)];
+  const problem = isRebooting(view, member) && context.diagnosis.goOn ? undefined : describeProblem(member);
   if (problem !== undefined) {
     // The first sparkline stays, because it shows when the member stopped responding.
     const spark = shape.columns.slice(0, 1).find(hasSparkline);

@@ -4,7 +4,7 @@ import { clamp } from '../../util/math.ts';
 import { type Area, type Line, type PaneContext, pickArea, type Span } from '../pane.ts';
 import { Lines } from '../widgets/lines.tsx';
 import { appendDetails, drawTitle, joinSpans, row, sanitize, span } from '../widgets/row.ts';
-import { filterTimeline, type TimelineItem, toTimelineItem, wrapTimelineItem } from '../widgets/timeline-list.ts';
+import { listPaneEntries, type TimelineItem, toTimelineItem, wrapTimelineItem } from '../widgets/timeline-list.ts';
 
 type EventsProps = {
   readonly area: Area;
@@ -23,7 +23,7 @@ export const Events = memo(function Events(props: EventsProps): ReactElement {
 export function selectEvents(context: PaneContext): EventsProps {
   const { columns, rows, state, view, display } = context;
   const { filter, ongoingOnly } = state;
-  const listed = filterTimeline(view, filter, ongoingOnly);
+  const listed = listPaneEntries(view, state);
   const first = clamp(state.scroll.events ?? 0, 0, listed.length - 1);
   context.onScrolled?.('events', first);
   const filtered = filter === '' ? undefined : `${listed.length} with ${sanitize(filter, display)}`;

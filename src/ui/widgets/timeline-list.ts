@@ -2,6 +2,7 @@ import { sortBySeverity } from '../../model/core/severity.ts';
 import { qualifyDuration } from '../../model/history/streak.ts';
 import type { EventEntry } from '../../model/view/finding.ts';
 import type { TimelineEntry } from '../../model/view/timeline-entry.ts';
+import { isAboutMonitor } from '../../model/view/timeline-entry.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { measureWidth } from '../../text/width.ts';
 import { formatClock } from '../../util/time.ts';
@@ -13,7 +14,7 @@ import { createEventFilter } from './member-events.ts';
 import { cell, drawText, measureSpans, row, sanitize, span } from './row.ts';
 
 /** Lists ongoing entries, worst first, then finished ones, newest first. The filter also searches their events. */
-export function filterTimeline(view: ClusterView, filter: string, ongoingOnly = false): readonly TimelineEntry[] {
+function filterTimeline(view: ClusterView, filter: string, ongoingOnly = false): readonly TimelineEntry[] {
   const matches = createEventFilter(filter, view);
   const found = (view.timeline ?? []).filter(
     (entry) =>
@@ -24,6 +25,10 @@ export function filterTimeline(view: ClusterView, filter: string, ongoingOnly = 
   const ongoing = sortBySeverity(found.filter(({ endedAt }) => endedAt === undefined));
   return ongoingOnly ? ongoing : [...ongoing, ...found.filter(({ endedAt }) => endedAt !== undefined)];
 }
+
+/** The entries of the events pane. Only the event log has etcdoc's notes about itself. */
+export const listPaneEntries = (view: ClusterView, { filter, ongoingOnly }: UiState): readonly TimelineEntry[] =>
+  filterTimeline(view, filter, ongoingOnly).filter((entry) => !isAboutMonitor(entry));
 
 /** A row of the event log: a timeline entry, or one event of an expanded entry. */
 export type LogRow = { readonly key: string; readonly entry: TimelineEntry; readonly event?: EventEntry | undefined };
@@ -49,7 +54,7 @@ export function findSelectedEntry(view: ClusterView, state: UiState): TimelineEn
     return rows[cursor]?.entry;
   }
   if (state.focus !== 'events') return undefined;
-  const listed = filterTimeline(view, state.filter, state.ongoingOnly);
+  const listed = listPaneEntries(view, state);
   return listed[Math.min(state.scroll.events ?? 0, listed.length - 1)];
 }
 

@@ -9,6 +9,7 @@ import { formatDrainAnswers } from '../../../src/report/can-drain-text.ts';
 import { toGateJson } from '../../../src/report/check-json.ts';
 import { makeSlowPage, makeView } from '../causes/views.ts';
 import { buildSamples, type Cluster, type MemberState, makeAlarmErrors, memberStates } from './member-states.ts';
+import { simulateReboots } from './rolling-reboot.ts';
 
 type Edit = (sample: ClusterSample) => ClusterSample;
 
@@ -89,17 +90,12 @@ test('with all evidence, only the rest of the boot is not checked', () => {
   const drain = askAboutC([]);
   expect(drain.conditions.flatMap(({ id, status }) => (status === 'proven' ? [] : id))).toEqual(['boot']);
   expect(formatDrainAnswers([drain], false)).toMatchInlineSnapshot(`
-    "c: YES, 2 healthy voters of 3 would remain, 2 needed
-      etcd        a and b have just served a read and stored a write
-      Kubernetes  2 API servers would remain; no other node is cordoned
-      next start  etcd runs from /etc/etcd.yaml, and none of its files has changed;
-                  etcd.service starts at boot;
-                  the firewall and the rest of the boot are not checked
+    "c: YES, 2 healthy voters of 3 would remain, 2 needed. Not checked: firewall.
     "
   `);
-  expect(formatDrainAnswers([askAboutC([editMembers('c', () => ({ host: undefined }))])], false)).toContain(
-    '  next start  not checked; run this command on c\n',
-  );
+  const remote = askAboutC([editMembers('c', () => ({ host: undefined }))]);
+  expect(formatDrainAnswers([remote], false).replaceAll(/\s+/g, ' ')).toContain('Not checked: next start, firewall.');
+  expect(formatDrainAnswers([remote], false, true)).toContain('  next start  not checked; run this command on c\n');
 });
 
 const states = fc.oneof(
@@ -149,7 +145,11 @@ test.each<[IgnorableReason, Edit[], Cluster]>([
   const drain = askAboutC(edits, cluster, [reason]);
   expect(toGateJson(drain)).toMatchObject({ answer: 'yes', ignored: [{ id: reason }] });
   // Reports get a copy with shortened names.
-  expect(formatDrainAnswers([JSON.parse(JSON.stringify(drain))], false)).toContain(`ignored (${reason}): `);
+  const copy = [JSON.parse(JSON.stringify(drain))];
+  expect(formatDrainAnswers(copy, false, true)).toContain(`ignored (${reason}): `);
+  const words = formatDrainAnswers(copy, false).trim().split(/\s+/);
+  expect(words.join(' ')).toContain(`Ignored: ${reason}.`);
+  expect(words.length).toBeLessThanOrEqual(50);
 });
 
 test.each<[IgnorableReason, string]>([
@@ -242,4 +242,13 @@ test.each([
 ])('files that %s are not proven', (_, changes) => {
   expect(listProven([])).toContain('files');
   expect(listProven([editHost({ inspection: { ...inspection, ...changes } })])).not.toContain('files');
+});
+
+test.each([false, true])('a yes for all members never says NOT YET (verbose: %s)', (isVerbose) => {
+  const text = formatDrainAnswers(assessDrains(makeView(simulateReboots(10, {}))), true, isVerbose);
+  expect(text.replaceAll(/\s+/g, ' ')).toContain(
+    'YES: any one member is safe to take down. For a, move the leader first.',
+  );
+  expect(text).not.toContain('NOT YET');
+  expect(text.split(/\s+/).length > 50).toBe(isVerbose);
 });

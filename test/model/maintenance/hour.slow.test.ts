@@ -38,18 +38,18 @@ describe('three nodes in turn', () => {
 
   test.each([
     [18, healthyStatus],
-    [20, 'MAINTENANCE b is being drained: 14 pods are left. | WAIT Do not reboot b yet. Keep a and c up. | 00'],
-    [32, 'MAINTENANCE b is being drained: 2 pods are left. | WAIT Do not reboot b yet. Keep a and c up. | 00'],
+    [20, 'MAINTENANCE b is being drained: 14 pods are left. | WAIT Keep all nodes up until b is drained. | 00'],
+    [32, 'MAINTENANCE b is being drained: 2 pods are left. | WAIT Keep all nodes up until b is drained. | 00'],
     [40, 'MAINTENANCE b is drained. | GO Reboot b now. API servers and next start not checked. | 00'],
-    [114, 'MAINTENANCE b is back after 50s and can be uncordoned. | WAIT Keep a and c up for another 46s. | 00'],
-    [158, 'MAINTENANCE 1 of 3 nodes is done. | WAIT Keep a and c up for another 2s. | 00'],
-    [160, 'MAINTENANCE 1 of 3 nodes is done. | GO c is next. API servers and next start not checked. | 00'],
+    [114, 'MAINTENANCE b is back after 50s and can be uncordoned. | WAIT Uncordon b. Keep a and c up. | 00'],
+    [158, 'MAINTENANCE b is done. | WAIT Keep a and c up for 2s: b just restarted. | 00'],
+    [160, 'MAINTENANCE b is done. | GO Safe to take down c. For a, move the leader first. API servers'],
     [
       270,
       'MAINTENANCE c is rebooting as planned, down for 40s; b took 50s. | WAIT Keep a and b up until c has been back for 1 minute. | 01',
     ],
     [622, 'MAINTENANCE a is drained. | GO Move the leader, then reboot a: etcdoc move-leader | 00'],
-    [690, 'MAINTENANCE a is back after 50s and can be uncordoned. | GO Uncordon a. It is the last node. | 00'],
+    [690, 'MAINTENANCE a is back after 50s and can be uncordoned. | WAIT Uncordon a. Keep b and c up. | 00'],
     [
       700,
       'HEALTHY All 3 nodes were rebooted in 11m; writes never stopped. | DONE Nothing is left to do: all 3 nodes were rebooted. | 00',
@@ -70,7 +70,7 @@ describe('three nodes in turn', () => {
     });
     const view = makeView(samples);
     expect(view.members[2]?.slowness?.metric).toBe('backendCommitP99');
-    expect(formatStatus(view)).toMatch(/^DEGRADED .* GO c is next/);
+    expect(formatStatus(view)).toMatch(/^DEGRADED .* GO Safe to take down c/);
   });
 
   test.each([false, true])('no alert fires, whether a host refuses connections or times out (%s)', async (hangs) => {
@@ -89,10 +89,9 @@ describe('three nodes in turn', () => {
     expect(formatStatus(makeView(withGap))).toContain('not see all of it');
   });
 
-  test('maintenance ends after one node if no other follows, and immediately if the cordon is reverted', () => {
-    expect(formatStatusAt(1020, { b: rollingReboot.b }, { handsOver: 2000 })).toBe(
-      'HEALTHY 1 node was rebooted in 1m40s; writes never stopped. | 00',
-    );
+  test('maintenance ends two minutes after a node if no other follows, and immediately if the cordon is reverted', () => {
+    expect(formatStatusAt(240, { b: rollingReboot.b })).toContain('MAINTENANCE b is done.');
+    expect(formatStatusAt(242, { b: rollingReboot.b })).toBe(healthyStatus);
     expect(formatStatusAt(20, { b: { cordoned: 10, uncordoned: 20 } })).toBe(healthyStatus);
   });
 
@@ -104,7 +103,7 @@ describe('three nodes in turn', () => {
 test('with five members the next is safe to stop at the uncordon, as announced during the reboot', () => {
   const five: RebootSchedules = { b: { cordoned: 100, down: 110, back: 130, uncordoned: 140 }, d: {}, e: {} };
   expect(formatStatusAt(120, five)).toContain('WAIT Keep a, c, d and e up until b is back and uncordoned.');
-  expect(formatStatusAt(140, five)).toContain('GO c is next.');
+  expect(formatStatusAt(140, five)).toContain('GO Safe to take down c, d or e.');
 });
 
 test('rebooting the only member never shows GO and produces one line', () => {
@@ -117,7 +116,7 @@ test('rebooting the only member never shows GO and produces one line', () => {
     );
   expect(formatStatus(alone(18))).toContain('STOP Keep a up: etcd has only one voter.');
   expect(formatStatus(alone(30))).toMatch(/^NO ANSWER /);
-  expect(formatStatus(alone(54))).toContain('GO Uncordon a.');
+  expect(formatStatus(alone(54))).toContain('WAIT Uncordon a.');
   expect(formatStatus(alone(70))).toContain('HEALTHY 1 node was rebooted in 50s; etcd was down for 30s.');
   expect(listTimeline(alone(70)).map(({ text }) => text)).toEqual(['a rebooted with an alert: down 30s']);
 });
@@ -223,11 +222,11 @@ test('a real Kubernetes recording, at each maintenance step', async () => {
     '19:06:02':
       'MAINTENANCE cp-2 is cordoned; pods left: unknown. | WAIT Reboot cp-2 only after kubectl drain has finished. Keep cp-1 and cp-3 up. | 00',
     '19:06:44': 'MAINTENANCE cp-2 is rebooting as planned, down for 40s. | WAIT Keep cp-1 and cp-3 up',
-    '19:06:56': 'MAINTENANCE cp-2 is back after 50s and can be uncordoned. | WAIT Keep cp-1 and cp-3 up for another',
-    '19:07:40': 'MAINTENANCE 1 of 3 nodes is done. | WAIT Keep cp-1 and cp-3 up for another 12s. | 00',
-    '19:07:54': 'MAINTENANCE 1 of 3 nodes is done. | GO cp-3 is next. Next start not checked. | 00',
+    '19:06:56': 'MAINTENANCE cp-2 is back after 50s and can be uncordoned. | WAIT Uncordon cp-2.',
+    '19:07:40': 'MAINTENANCE cp-2 is done. | WAIT Keep cp-1 and cp-3 up for 12s: cp-2 just restarted. | 00',
+    '19:07:54': 'MAINTENANCE cp-2 is done. | GO Safe to take down cp-3.',
     '19:08:20': 'MAINTENANCE cp-1 is rebooting as planned, down for 22s; cp-2 took 50s. | WAIT',
-    '19:08:48': 'MAINTENANCE 2 of 3 nodes are done. | WAIT',
+    '19:08:48': 'MAINTENANCE cp-1 and cp-2 are done. | WAIT',
   };
   for (const [time, wanted] of Object.entries(moments))
     expect(

@@ -14,7 +14,8 @@ test.each(['abc', 'abcde', 'abcdefg'])('every form of WAIT covers all of %s that
   const hour = { ...Object.fromEntries([...names].map((name) => [name, {}])), b: reboot };
   const waits = simulateReboots(34, hour).flatMap((sample) => {
     const { goOn } = getDiagnosis(monitor.push(sample));
-    return goOn?.word === 'WAIT' ? listForms(goOn) : [];
+    // On the narrowest screens, the reason for a wait or the operator's step replaces the names.
+    return goOn?.word === 'WAIT' ? listForms(goOn).filter((form) => form === goOn.text || form.includes('Keep')) : [];
   });
   expect(waits.join()).toContain('until b');
   for (const form of waits) {

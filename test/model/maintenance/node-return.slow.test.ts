@@ -39,10 +39,11 @@ function withLeases(samples: readonly ClusterSample[], apiServers: LastRenewals,
 function watch(samples: readonly ClusterSample[]) {
   const monitor = createMonitor(screenOptions);
   const view = samples.map(monitor.push).at(-1) ?? expect.fail();
-  const { badge, headline, goOn } = getDiagnosis(view);
+  const { badge, headline, effect, goOn } = getDiagnosis(view);
   const drains = assessDrains(view);
   return {
     screen: `${badge.label} ${headline} | ${goOn ? `${goOn.word} ${goOn.text}` : summarizeSafeToStop(view).text}`,
+    effect,
     answers: drains.map(({ answer }) => answer).join(' '),
     reasons: drains.map(({ reasons }) => reasons.join('; ')),
   };
@@ -61,6 +62,21 @@ describe('after the reboot of b', () => {
     expect(watch(all).screen).toMatch(new RegExp(`^DEGRADED .*STOP Keep a and c up: the ${program} of b is not back`));
     // The second one is a command that starts late.
     for (const seen of [all, all.slice(-4)]) expect(watch(seen).answers).toBe('no yes no');
+  });
+
+  test.each([
+    ['holds the others', { x: Infinity, y: 10, z: Infinity }, 'ac', 'no yes no'],
+    ['is not assumed while all are running', { x: Infinity, y: Infinity, z: Infinity }, 'abc', 'after yes yes'],
+    ['is not assumed on a node that never had one', { x: Infinity, z: Infinity }, 'ac', 'after yes yes'],
+    ['is not assumed if they run on other nodes', { x: Infinity, y: 10, z: Infinity }, 'pq', 'after yes yes'],
+  ])('with other host names, a missing API server %s', (_, leases, addresses, answers) => {
+    const late = withLeases(samples.slice(-4), leases).map((sample) => {
+      const addressLeases = [...addresses].map(
+        (host) => ({ kind: 'apiserver', host, renewedAt: sample.at, seconds: 40 }) as const,
+      );
+      return { ...sample, controlPlane: sample.controlPlane && { ...sample.controlPlane, addressLeases } };
+    });
+    expect(watch(late).answers).toBe(answers);
   });
 
   test.each<[string, readonly ClusterSample[]]>([
@@ -165,14 +181,14 @@ test('a link between followers that cannot be seen is named before the leader go
 describe('progress', () => {
   const schedules: RebootSchedules = { b: reboot(10), c: reboot(110) };
 
-  test('counts a reboot in a gap between samples', () => {
-    const samples = simulateReboots(210, schedules).filter(({ at }) => at < toWallMs(100) || at > toWallMs(150));
-    expect(watch(samples).screen).toContain('2 of 3 nodes are done. | GO a is next.');
+  test('does not count a reboot in a gap between samples', () => {
+    const samples = simulateReboots(156, schedules).filter(({ at }) => at < toWallMs(100) || at > toWallMs(150));
+    expect(watch(samples).screen).toMatch(/^MAINTENANCE b is done\./);
   });
 
   test('counts a node that needed no restart, and says so', () => {
     const all = { ...schedules, c: { cordoned: 110, drained: 112, uncordoned: 120 }, a: reboot(130) };
-    expect(watch(simulateReboots(126, all)).screen).toContain('GO a is next.');
+    expect(watch(simulateReboots(126, all)).screen).toContain('GO Move the leader before you take down a');
     expect(watch(simulateReboots(170, all, { handsOver: 134 })).screen).toContain(
       'DONE No node is left, but c was uncordoned without a restart.',
     );
@@ -185,7 +201,8 @@ describe('progress', () => {
       const samples = simulateReboots(120, earlier).map((sample, index) =>
         index < 50 ? sample : { ...sample, reservation },
       );
-      expect(watch(samples).screen).toContain('etcdoc drain-ready b --release');
+      expect(watch(samples).screen).toContain('b holds the maintenance lock.');
+      expect(watch(samples).effect).toContain('etcdoc drain-ready b --release');
     },
   );
 });

@@ -54,7 +54,7 @@ describe('maintenance on Kubernetes', () => {
     expect(causes).not.toContain('member-flapping');
   });
 
-  test('a drain blocked by a disruption budget gets no GO, and the local node goes last', async () => {
+  test('a drain blocked by a disruption budget gets no GO', async () => {
     const views = await replay('kubernetes/blocked-drain');
     const whileCordoned = views
       .filter(({ at }) => formatUtcTime(at) >= '13:52:34' && formatUtcTime(at) < '13:53:47')
@@ -62,9 +62,12 @@ describe('maintenance on Kubernetes', () => {
     expect(new Set(whileCordoned.map(({ goOn }) => goOn?.word))).toEqual(new Set(['WAIT']));
     expect(whileCordoned.filter(({ headline }) => headline.includes('is drained'))).toEqual([]);
     const diagnoseAt = (time: string) => getDiagnosis(findViewAt(views, time));
-    expect(diagnoseAt('13:55:52').goOn).toMatchObject({ word: 'GO', text: expect.stringMatching(/^cp-1 /) });
+    expect(diagnoseAt('13:55:52').goOn).toMatchObject({
+      word: 'GO',
+      text: expect.stringMatching(/^Safe to take down cp-3/),
+    });
     expect(diagnoseAt('13:56:00').headline).toContain('at least 3 pods');
-    expect(diagnoseAt('13:58:33').goOn?.text).toContain('Move the leader first. This monitor runs on cp-3');
+    expect(diagnoseAt('13:58:33').goOn?.text).toContain('Move the leader before you take down cp-3');
   });
 
   test('a reboot of more than two minutes is not a crash loop', async () => {

@@ -40,7 +40,7 @@ test.each([makeResumedMember, makeMemberWithoutMetrics, makeRestartedMember])(
       /^b has been down for 4s, and its node is not drained. WAIT/,
     );
     expect(describeStage(40, { podsLeft: 1, back })).toBe(
-      'b is being drained: 1 pod is left. WAIT Do not reboot b yet. Keep a and c up.',
+      'b is being drained: 1 pod is left. WAIT Keep all nodes up until b is drained.',
     );
     expect(listPastReboots(simulateScenario(40, { podsLeft: 1, back }))).toEqual([]);
   },

@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { pickHealthySuccessor, pickSuccessor } from '../../../src/model/maintenance/successor.ts';
-import { makePeersPage } from '../causes/views.ts';
+import { makePeersPage, makeView } from '../causes/views.ts';
 import { buildView, type Cluster, type MemberState, makeAlarmErrors } from './member-states.ts';
+import { simulateReboots } from './rolling-reboot.ts';
 
 const pickName = (cluster: Cluster) => pickSuccessor(buildView(cluster))?.label;
 
@@ -32,3 +33,11 @@ test.each<[string, Cluster, string | undefined]>([
 ])('a struggling leader is advised to move only to a healthy follower: one that %s', (_, cluster, name) =>
   expect(pickHealthySuccessor(buildView({ ...cluster, c: 'down' }))?.label).toBe(name),
 );
+
+test.each(['b', 'c'])('the leader of a cordoned node moves to %s, which is done', (name) => {
+  const samples = simulateReboots(110, {
+    [name]: { cordoned: 2, down: 10, back: 20, uncordoned: 30 },
+    a: { cordoned: 100 },
+  });
+  expect(pickSuccessor(makeView(samples))?.label).toBe(name);
+});

@@ -65,7 +65,7 @@ test('reports a member that just went down, even if two of five may fail', () =>
       sampleCluster(at, Object.fromEntries(all.map((name) => [name, name === 'e' && at > 50 ? 'down' : {}]))),
     );
   const { badge, headline, others, dont } = getDiagnosis(monitor.latest ?? makeClusterView([]));
-  expect([badge.label, headline, others]).toEqual(['UNHEALTHY', 'e is unreachable: restarting or failed.', []]);
+  expect([badge.label, headline, others]).toEqual(['UNHEALTHY', 'e is unreachable.', []]);
   // The gate still allows one more voter.
   expect(dont).toBe('remove a member that still has its data');
 });

@@ -30,7 +30,7 @@ function diagnoseLastStep(changes: Readonly<Record<string, MemberPlan>>) {
 const leaderless = { status: { leaderId: undefined, errors: ['etcdserver: no leader'] } };
 
 test.each<[string, Record<string, MemberPlan>, string, string]>([
-  ['all is well', {}, 'MAINTENANCE', 'GO'],
+  ['all is well', {}, 'MAINTENANCE', 'WAIT'],
   ['a member applies no entries', { b: { status: { appliedIndex: 200n } } }, 'UNHEALTHY', 'WAIT'],
   ['the database is full', { a: { status: { errors: makeAlarmErrors('a', 'NOSPACE') } } }, 'NO WRITES', 'STOP'],
   ['no leader', { a: leaderless, b: leaderless, c: leaderless }, 'NO WRITES', 'STOP'],

@@ -47,7 +47,7 @@ test('four manual restarts 30 seconds apart are not a crash loop', async () => {
     if (second > 2650) break;
     if (second === 0 || second > 2200) reported.add(getDiagnosis(monitor.push(sample)).headline);
   }
-  expect([...reported]).toContain('cp-1 is unreachable: restarting or failed.');
+  expect([...reported]).toContain('cp-1 is unreachable.');
   expect([...reported].join()).not.toContain('keeps restarting');
 });
 

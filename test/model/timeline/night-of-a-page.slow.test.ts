@@ -75,5 +75,5 @@ test.each([
 ])('reboots that %s are no steps of the next maintenance', async (_, edit) => {
   const { screens } = await replay('window-after-outage', edit);
   expect(screens.map(({ word }) => word)).not.toContain('DONE');
-  expect(screens.map(({ lines }) => lines)).toContainEqual(expect.stringContaining('1 of 3 nodes is done'));
+  expect(screens.map(({ lines }) => lines)).toContainEqual(expect.stringContaining('cp-1 is done'));
 });

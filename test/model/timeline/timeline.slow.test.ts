@@ -158,7 +158,7 @@ test('an idle etcd does not become the baseline', () => {
     return makeUniformSample(second, { page, status: { revision: BigInt(900 + 2 * Math.min(60, second)) } });
   });
   expect(formatTimeline(view)).toEqual(['info, still: clients gone: no watchers, no writes']);
-  expect(view?.causes[0]?.headline).toBe('etcd is healthy but has no clients. Is the API server down?');
+  expect(view?.causes[0]?.headline).toBe('etcd is healthy, but has no watchers and no writes.');
 });
 
 test('a cleared notice adds no second entry', () => {

@@ -10,6 +10,10 @@ type RebootFacts = Pick<ClusterView, 'at' | 'members' | 'nodeSteps'>;
 export const findOpenMaintenance = ({ nodeSteps }: RebootFacts, { id }: MemberView): NodeSteps | undefined =>
   nodeSteps?.findLast((steps) => steps.memberId === id && isMaintenanceOpen(steps));
 
+/** When the member last started. Without its metrics, that is its last restart or its node's last reboot, if known. */
+export const findStartTime = ({ startedAt, restartedAt = 0, sample }: MemberView): number | undefined =>
+  startedAt ?? (Math.max(restartedAt, sample.node?.rebootedAt ?? 0) || undefined);
+
 /** The voters whose nodes are cordoned for maintenance, the earliest cordon first. */
 export const listCordonedVoters = ({ members, nodeSteps = [] }: RebootFacts): readonly MemberView[] =>
   nodeSteps

@@ -84,6 +84,6 @@ test('a peer that connects again shows a second start, and starting etcd remains
     return { a: peer, b: peer, c: at < killedAt ? makeRunningMember(at) : refusingMember };
   });
   const diagnosis = getDiagnosis(makeView(samples));
-  expect(diagnosis.headline).toBe('c is down and possibly crash-looping.');
+  expect(diagnosis.headline).toBe('c is down.');
   expect(toStepTexts(diagnosis.do)[0]).toMatch(/^Start etcd on c/);
 });

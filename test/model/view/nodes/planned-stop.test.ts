@@ -38,7 +38,7 @@ function watchStop(last: number, { lockedAt = 30, releasedAt = Infinity, lock, i
 test('a member that stops while it holds the maintenance lock raises no alert', () => {
   const { firing, firedAt, diagnosis } = watchStop(210);
   expect([firing, firedAt]).toEqual([[], undefined]);
-  expect(diagnosis.headline).toBe('c is down as planned.');
+  expect([diagnosis.headline, diagnosis.goOn?.word]).toEqual(['c has been down as planned for 2m30s.', 'WAIT']);
 });
 
 test.each<[string, Scene, number]>([
