@@ -1,6 +1,11 @@
 import type { Step } from '../model/core/step.ts';
-import { answerLabels, type DrainAssessment, getDrainExitCode } from '../model/maintenance/can-drain.ts';
-import { suggestIgnoreFlag, summarizeConditions } from '../model/maintenance/condition-text.ts';
+import {
+  answerLabels,
+  type DrainAssessment,
+  formatLeaderHint,
+  getDrainExitCode,
+} from '../model/maintenance/can-drain.ts';
+import { addGaps, suggestIgnoreFlag, summarizeConditions } from '../model/maintenance/condition-text.ts';
 import { explainDenial, listAuthErrors } from '../model/sample/connection-errors.ts';
 import { formatCause } from '../model/view/cause.ts';
 import { explainFailedSetup } from '../model/view/failed-discovery.ts';
@@ -24,24 +29,39 @@ export function formatNoMember(view: ClusterView): PrintableText {
   return cleanLines(wrapParagraph(`no member was found${detail}`, 'UNKNOWN: ') + advice);
 }
 
-/** The answer for one member lists its conditions. Among several answers, each names only what it has not checked. */
-export function formatDrainAnswers(drains: readonly DrainAssessment[], isForAll: boolean): PrintableText {
-  const answers = drains.flatMap(({ label, leader, answer, reasons, caveats, conditions, first, ignorable }) => [
-    wrapParagraph(
-      `${answerLabels[answer]}, ${[...reasons, ...(isForAll ? caveats : [])].join('; ')}`,
-      `${label}${leader ? ' (leader)' : ''}: `,
-    ),
-    ...(isForAll ? [] : summarizeConditions(conditions)).map(([group, texts]) => formatGroup(group, texts)),
-    formatPrerequisites(first),
-    ignorable.length > 0 ? wrapParagraph(suggestIgnoreFlag(ignorable), '  or:    ') : '',
+/** A yes is the answer and what was not checked, unless `isVerbose`. */
+export function formatDrainAnswers(
+  drains: readonly DrainAssessment[],
+  isForAll: boolean,
+  isVerbose = false,
+): PrintableText {
+  const isYes = getDrainExitCode(drains, isForAll) === 0;
+  const leader = drains.find((drain) => drain.leader);
+  const forAll = `YES: any one member is safe to take down.${leader ? formatLeaderHint([leader]) : ''}`;
+  if (isYes && !isVerbose) {
+    const answer = isForAll
+      ? forAll
+      : drains.map((drain) => `${formatHeading(drain)}${formatAnswer(drain, [], true)}.`).join(' ');
+    return cleanLines(wrapParagraph(addGaps(answer, drains)));
+  }
+  // Among several answers, each names only what it has not checked.
+  const answers = drains.flatMap((drain) => [
+    wrapParagraph(formatAnswer(drain, isForAll ? drain.caveats : [], isYes), formatHeading(drain)),
+    ...(isForAll ? [] : summarizeConditions(drain.conditions)).map(([group, texts]) => formatGroup(group, texts)),
+    formatPrerequisites(drain.first),
+    drain.ignorable.length > 0 ? wrapParagraph(suggestIgnoreFlag(drain.ignorable), '  or:    ') : '',
   ]);
-  // Explains exit code 0 although the leader has no yes. It has no verdict word, because scripts can match those.
-  if (isForAll && getDrainExitCode(drains, isForAll) === 0)
-    answers.push(
-      "The firewall and the rest of a node's boot are not checked.\n",
-      'Safe to take down one member at a time. Move the leader before you stop it.\n',
-    );
+  if (isYes && isForAll)
+    answers.push(wrapParagraph(`${forAll} The firewall and the rest of a node's boot are not checked.`));
   return cleanLines(answers.join(''));
+}
+
+const formatHeading = ({ label, leader }: DrainAssessment): string => `${label}${leader ? ' (leader)' : ''}: `;
+
+/** With `all`, the leader counts as a yes, so its line must not read as a refusal. */
+function formatAnswer({ answer, reasons }: DrainAssessment, caveats: readonly string[], isYes: boolean): string {
+  const text = [...reasons, ...caveats].join('; ');
+  return isYes && answer === 'after' ? text : `${answerLabels[answer]}, ${text}`;
 }
 
 /** Results share a line if they fit. Otherwise each starts its own. */
@@ -63,7 +83,7 @@ export function formatDrainProgress(drain: DrainAssessment): PrintableText {
   return cleanLines(
     [
       clean(
-        `${label}: ${answerLabels[answer]}, ${brief}${remaining}${ignorable.length > 0 ? `; ${suggestIgnoreFlag(ignorable)}` : ''}`,
+        `${label}: ${answerLabels[answer === 'after' ? 'wait' : answer]}, ${brief}${remaining}${ignorable.length > 0 ? `; ${suggestIgnoreFlag(ignorable)}` : ''}`,
       ),
       '\n',
       steps,

@@ -47,7 +47,7 @@ test('a compaction that etcd accepted counts as done even if the wait was interr
 test("an interrupted wait says so and exits with the signal's code", async () => {
   const ending = new AbortController();
   const onStdout = (text: string) => {
-    if (text.startsWith('Plan: ')) ending.abort();
+    if (text.includes('has not gone down yet')) ending.abort();
   };
   const { code, stdout } = await program.run(['drain-ready', 'm1', '--wait'], {
     signal: ending.signal,
@@ -65,7 +65,7 @@ test('closing the terminal also ends the run', async () => {
   const terminal = openProgram(['drain-ready', 'm1', '--wait'], { env: { ...host, ...program.env } });
   const { until, kill, exited, close } = await terminal;
   try {
-    await until((screen) => screen.startsWith('Plan: '), 'the plan');
+    await until((screen) => screen.includes('has not gone down yet'), 'the wait');
     kill('SIGHUP');
     expect((await exited).code).toBe(129);
   } finally {

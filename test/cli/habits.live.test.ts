@@ -39,13 +39,13 @@ describe('the check report', () => {
 
   test('fits one screen with --brief, also in a pipe', async () => {
     const brief = await runProgram(['check', '--brief', ...quorumLost]);
-    const full = await runProgram(['check', ...quorumLost]);
+    const full = await runProgram(['check', '-v', ...quorumLost]);
     expect([brief.code, full.code]).toEqual([1, 1]);
     expect(splitLines(brief).length).toBeLessThanOrEqual(24);
     expect(splitLines(full).length).toBeGreaterThan(24);
     expect(brief.stdout).toMatch(/^MEMBER /m);
     expect(brief.stdout).toMatch(/^do +1\. Start etcd on cp-1 or cp-2 to restore quorum$/m);
-    expect(full.stdout.slice(0, brief.stdout.length)).toBe(brief.stdout);
+    expect(splitLines(full)[0]).toBe(splitLines(brief)[0]);
   });
 });
 

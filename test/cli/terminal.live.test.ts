@@ -72,7 +72,7 @@ test('a dumb terminal gets plain text', async () => {
   }
 });
 
-test('a report fits a 24-line terminal without scrolling, and is complete in a pipe', async () => {
+test('a report fits a 24-line terminal without scrolling, and is complete with -v', async () => {
   const args = [
     'check',
     '--replay',
@@ -88,7 +88,7 @@ test('a report fits a 24-line terminal without scrolling, and is complete in a p
   } finally {
     await terminal.close();
   }
-  const { stdout } = await runProgram(args);
+  const { stdout } = await runProgram([...args, '-v']);
   expect(stdout).toMatch(/^ADVISORIES$/m);
   expect(stdout).not.toContain('check -v for details');
 });

@@ -26,7 +26,7 @@ const rke2 = 'var/lib/rancher/rke2/server';
 const expectedOutput: readonly (readonly [command: RegExp, output: RegExp])[] = [
   [/npm run demo/, /cp-1 .*cp-2 .*cp-3 /],
   [/x64 demo/, /DEMO/],
-  [/--can-drain/, /Safe to take down one member.* kubectl drain cp-2 .* the leader moved from cp-2/],
+  [/drain-ready/, /kubectl drain cp-2 .*YES, cp-2 is safe to take down now; the leader moved from cp-2/],
   [/check --kubeconfig/, /^HEALTHY \(metrics only\): 3\/3 members up/],
   [/etcdoc check/, /^(HEALTHY|NOTICE): .*cp-1 follower ok .*cp-2 leader ok /],
   [/sudo install [^\n]*$/, /^$/],

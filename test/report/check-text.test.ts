@@ -177,7 +177,7 @@ test('colors only repeat what the text says', () => {
   const plain = formatReport(makeTroubledView(), { verbose: true });
   const drawn = colorizeReport(plain, 'red');
   expect(drawn).toContain('\x1b[1;31mUNHEALTHY\x1b[0m: AT RISK. c ');
-  expect(drawn).toContain('  \x1b[31mCRIT\x1b[0m c: hung');
+  expect(drawn).toContain('  \x1b[31mCRIT\x1b[0m c: not responding');
   expect(colorizeReport(plain, 'orange')).toContain('\x1b[1;33mUNHEALTHY\x1b[0m: AT RISK. c ');
   expect(colorizeReport(plain, 'orange')).not.toContain('31m');
   expect(drawn).toContain('\x1b[1mNOT MEASURED\x1b[0m\n');

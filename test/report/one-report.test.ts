@@ -3,7 +3,12 @@ import { makeTroubledView } from '../../lab/samples/views.ts';
 import { getBadge } from '../../src/model/summary/states.ts';
 import { assessCluster } from '../../src/model/summary/verdict.ts';
 import { blankView, type ClusterView } from '../../src/model/view/view.ts';
-import { formatBriefReport, formatCheckReport, formatTerminalReport } from '../../src/report/check-text.ts';
+import {
+  formatBriefReport,
+  formatCheckReport,
+  formatPipeReport,
+  formatTerminalReport,
+} from '../../src/report/check-text.ts';
 import { colorizeReport } from '../../src/report/colorize.ts';
 import { batchFormatters } from '../../src/report/formats.ts';
 import { replayUntil } from '../ui/replay/replay.ts';
@@ -23,12 +28,19 @@ const views: Readonly<Record<string, ClusterView>> = {
 describe.each(Object.entries(views))('%s', (_, view) => {
   const brief = formatBriefReport(view, options);
   const full = formatCheckReport(view, options);
+  const piped = formatPipeReport(view, options);
 
-  test('every form starts with the brief text, and no hint precedes details', () => {
+  test('every form has the same first line, and only the short ones end with a hint', () => {
     const verbose = formatCheckReport(view, { ...options, verbose: true });
-    for (const text of [full, verbose]) expect(text.slice(0, brief.length)).toBe(brief);
+    for (const text of [full, verbose, piped]) expect(text.split('\n')[0]).toBe(brief.split('\n')[0]);
     expect(formatTerminalReport(view, options)).toBe(`${brief}Run etcdoc check -v for details.\n`);
     expect(full).not.toMatch(/for details\.\n./s);
+  });
+
+  test('fits 24 lines in a pipe, with the id of every problem', () => {
+    expect(piped.trimEnd().split('\n').length).toBeLessThanOrEqual(24);
+    for (const id of [...view.causes.map(({ cause }) => cause), ...view.findings.map(({ check }) => check)])
+      expect(piped).toContain(`[${id}]`);
   });
 
   test('starts with the verdict and the state, names the cluster, and has the id of every problem', () => {
@@ -43,7 +55,7 @@ describe.each(Object.entries(views))('%s', (_, view) => {
   });
 
   test('the details repeat no line of the brief text', () => {
-    const details = full.slice(brief.length);
+    const details = full.slice(full.search(/^(?:Checked|Replayed) .*\n/m)).replace(/.*\n/, '');
     const sentences = brief
       .split('\n')
       .map((line) => line.replace(/^(?:[A-Z]+: |(?:why|do|don't|also)? {2,})(?:\d\. )?/, ''));

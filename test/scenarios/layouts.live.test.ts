@@ -84,7 +84,7 @@ describe('layouts', needsRoot, () => {
     for await (const line of createInterface(shell.stdout)) {
       output.push(line);
       // A host that is still up has begun to wait.
-      if (down !== undefined && line.startsWith('Plan:')) {
+      if (down !== undefined && line.endsWith(`waiting ${down.name} is unreachable`)) {
         down.start();
         down = undefined;
       }

@@ -176,7 +176,7 @@ function describeSuccess(outcomes: readonly StepOutcome[]): string {
   return reported.length > 0 ? reported.map(({ text }) => text).join('; ') : 'there was nothing to do';
 }
 
-function describeChanges(outcomes: readonly StepOutcome[]): string | undefined {
+export function describeChanges(outcomes: readonly StepOutcome[]): string | undefined {
   const changes = outcomes.filter(({ step, status }) => status === 'done' && changesCluster(step));
   return changes.length === 0 ? undefined : changes.map(({ text }) => text).join('; ');
 }

@@ -1,12 +1,13 @@
 import type { ActionId } from '../../model/core/option-values.ts';
 import { formatStep, isPresent, type Step } from '../../model/core/step.ts';
-import { listIgnored, summarizeConditions } from '../../model/maintenance/condition-text.ts';
+import { addGaps, describeApproval, listIgnored, summarizeConditions } from '../../model/maintenance/condition-text.ts';
 import { wrapBareCommand, wrapParagraph } from '../../report/text-layout.ts';
 import { clean, cleanLines, formatJson, type PrintableText } from '../../text/clean.ts';
 import { formatBytes, formatSeconds } from '../../util/format.ts';
 import { formatIsoTime, formatRfc3339 } from '../../util/time.ts';
 import {
   type ActionResult,
+  describeChanges,
   formatActionSummary,
   type MemberHealth,
   type MemberStates,
@@ -60,6 +61,16 @@ const resultLabels: Readonly<Record<ActionResult['status'], string>> = {
 
 export const formatActionResult = ({ status, summary, next, plan }: ActionResult): PrintableText =>
   cleanLines(formatWithAdvice(summary, next, `${resultLabels[status]} ${plan.action}: `));
+
+/** Like `formatActionResult`, but the approval of a drain has only the answer, the changes and what was not checked. */
+export function formatBriefResult(result: ActionResult): PrintableText {
+  const { status, outcomes, plan } = result;
+  const { step, conditions } = outcomes.at(-1) ?? {};
+  if (status !== 'done' || step?.kind !== 'ready' || conditions === undefined) return formatActionResult(result);
+  const { label } = step.member;
+  const answer = [describeApproval(label), describeChanges(outcomes)].filter(isPresent).join('; ');
+  return cleanLines(wrapParagraph(addGaps(`OK ${plan.action}: ${answer}.`, [{ label, conditions }])));
+}
 
 export function formatNoPlan(action: string, { kind, reason, advice }: NoPlan): PrintableText {
   const label = { refused: 'REFUSED', nothing: 'OK', unknown: 'UNKNOWN' }[kind];

@@ -2,8 +2,8 @@ import { pickLeaderOrVoter } from '../../model/causes/evidence.ts';
 import { formatStep, isPresent } from '../../model/core/step.ts';
 import { timings } from '../../model/core/timings.ts';
 import { getLinkDetectionSeconds } from '../../model/history/peer-traffic.ts';
-import { answerLabels, assessDrain, type DrainAssessment } from '../../model/maintenance/can-drain.ts';
-import { suggestIgnoreFlag } from '../../model/maintenance/condition-text.ts';
+import { assessDrain, type DrainAssessment } from '../../model/maintenance/can-drain.ts';
+import { describeApproval, suggestIgnoreFlag } from '../../model/maintenance/condition-text.ts';
 import { describeUnseenLinks } from '../../model/maintenance/peer-links.ts';
 import { hasIssue } from '../../model/view/members/member-state.ts';
 import { isVoter } from '../../model/view/quorum.ts';
@@ -60,7 +60,8 @@ export const runReadyStep: RunStep<WaitUntilSafeStep> = async function* (step, c
         throw new Error(`${text}; waiting is unlikely to help`);
       if (id !== 'links' && isTimedOut()) throw createTimeoutError(attempt, timeout);
       await keepTurn(attempt);
-      const blockedBy = key === reportedKey ? undefined : text;
+      // The check of the links is part of every run on the leader.
+      const blockedBy = key === reportedKey || id === 'links' ? undefined : text;
       reportedKey = key;
       yield { kind: 'progress', text: `${member.label} is not safe to take down yet: ${text}`, blockedBy };
     }
@@ -138,7 +139,7 @@ async function attemptDrain(
     return wait('lock-unknown', 'the lock is not confirmed');
   return {
     isApproved: true,
-    text: `${answerLabels.yes}, ${label} is safe to take down now: ${[...drain.reasons, ...drain.caveats].join('; ')}`,
+    text: `${describeApproval(label)}: ${[...drain.reasons, ...drain.caveats].join('; ')}`,
     conditions: drain.conditions,
   };
 }

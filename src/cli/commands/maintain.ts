@@ -178,7 +178,8 @@ export function createDrainReadyCommand(): Command {
       asTimeOrAge('--since'),
     )
     .addOption(createIgnoreOption().conflicts(['wait', 'release']))
-    .option('--timeout <time>', 'maximum time to wait, in seconds or with a unit', asSeconds(1)('--timeout'), 1800);
+    .option('--timeout <time>', 'maximum time to wait, in seconds or with a unit', asSeconds(1)('--timeout'), 1800)
+    .option('-v, --verbose', 'show the plan, each step and the conditions of the gate');
   return configureAction(command, async () => (await load()).runDrainReady, {
     examples: [
       ['Before the reboot, wait until it is safe and move the leader', 'etcdoc drain-ready cp-1 --yes'],

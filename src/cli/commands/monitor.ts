@@ -120,15 +120,15 @@ export function createCheckCommand(): Command {
     .addOption(createIgnoreOption('with --can-drain, '))
     .addOption(upgradeTo)
     .option('--backups <dir>', 'with --upgrade-to, the snapshot directory (default: discovered)')
-    .option('-v, --verbose', 'show all details and the result of every check')
-    .addOption(new Option('--brief', 'omit the details, as on a terminal: at most 23 lines').conflicts('verbose'))
+    .option('-v, --verbose', 'show all details and the result of every check or condition')
+    .addOption(new Option('--brief', 'omit the details, also with --rules: at most 23 lines').conflicts('verbose'))
     .option('--color <when>', colorChoices.join(', '), asEnum(colorChoices)('--color'), 'auto')
     .addOption(replay.implies({ window: defaultWindowSeconds }))
     .option('--at <time>', 'check the recording at this time, such as 13:54:30 (UTC)', asReplayTime('--at'));
   addHelp(command, {
     examples: [
       ['Check the cluster of this node', 'etcdoc check'],
-      ['Get a report that fits on one screen', 'watch etcdoc check --brief'],
+      ['Repeat the check', 'watch etcdoc check'],
       ['Check whether this node is safe to reboot', 'sudo etcdoc check --can-drain'],
       ['Before a drain, wait until any one member is safe to take down', 'etcdoc check --can-drain all --wait 10m'],
       ['Check whether the cluster is ready for etcd 3.6', 'sudo etcdoc check --upgrade-to 3.6'],

@@ -7,6 +7,7 @@ import { type Diagnosis, getDiagnosis } from '../../model/summary/diagnosis.ts';
 import { describeLog } from '../../model/summary/log-notice.ts';
 import { adviseOnMissingMetrics } from '../../model/summary/metrics-hint.ts';
 import { describeLastIncident, listRecentEntries } from '../../model/summary/recent-past.ts';
+import { isModestDisk } from '../../model/summary/standing.ts';
 import { getBadge } from '../../model/summary/states.ts';
 import { listPendingChecks, listUnconfirmed } from '../../model/summary/unconfirmed.ts';
 import { assessCluster, lacksSecondPage } from '../../model/summary/verdict.ts';
@@ -22,7 +23,7 @@ import { listCheckResults } from '../check-results.ts';
 import type { ReportOptions } from '../report-options.ts';
 import { formatMemberTable, statusColumns } from '../table.ts';
 import { wrapLabeled, wrapParagraph, wrapParagraphs } from '../text-layout.ts';
-import { type NumberedAdvice, numberAdvice, wrapAdviceRange } from './numbered-advice.ts';
+import { type NumberedAdvice, numberAdvice, wrapAdvice, wrapManualAdvice } from './numbered-advice.ts';
 
 /** The start of every text report of `check`, and a record of what it says, so that the details can leave that out. */
 export type Brief = {
@@ -30,9 +31,6 @@ export type Brief = {
   readonly diagnosis: Diagnosis;
   readonly sentences: readonly string[];
   readonly members: readonly MemberView[];
-  readonly advice: NumberedAdvice;
-  /** The number of the last step shown, or 0. */
-  readonly lastStep: number;
 };
 
 /** Items of one kind. If space runs out, a block keeps its first items. */
@@ -46,16 +44,15 @@ type Block = {
 };
 
 /** With the hint about `-v` and the shell prompt, this fills a 24-line terminal. */
-const maxLines = 22;
+export const briefLines = 22;
 const maxMembers = 9;
 
-/** Has the same diagnosis as the screen. */
-export function buildBrief(view: ClusterView, options: ReportOptions): Brief {
+/** Has the same diagnosis as the screen. Without `maxLines`, it is the start of the full report, and has all steps. */
+export function buildBrief(view: ClusterView, options: ReportOptions, maxLines = Infinity): Brief {
+  const isFull = maxLines === Infinity;
   const diagnosis = getDiagnosis(view);
   const { badge, present, effect, why, dont, others, notes, goOn } = diagnosis;
-  const advice = numberAdvice(diagnosis);
   const members = pickMembers(view);
-  const steps = createStepsBlock(advice);
   const table = createTextBlock(3, 5, formatMembers(view, members, options));
   const advisories = view.findings.filter(isInfoAdvisory).map(({ text }) => text);
   const gaps = (view.unmeasured ?? []).flatMap(({ text, isNotable }) => (isNotable ? text : []));
@@ -77,21 +74,21 @@ export function buildBrief(view: ClusterView, options: ReportOptions): Brief {
       ),
       sentences: [headline],
     },
-    createListBlock(1, [0.5], [goOn?.text], goOn && `${formatSignal(goOn)}: `),
+    createListBlock(1, [0.5], [goOn?.text], goOn && `${goOn.answer === 'after' ? 'Next' : formatSignal(goOn)}: `),
     createListBlock(1, [1], [effect]),
     createListBlock(1, [1.1], [incident && `${incident.text}.`], 'Last incident: '),
     createTextBlock(1, 1.2, formatNotConfirmed(view)),
     createListBlock(1, [8], notes),
     createListBlock(2, [2, 7], why, 'why   '),
-    steps,
+    createStepsBlock(numberAdvice(diagnosis), isFull),
     createListBlock(2, [4], [dont], "don't "),
     table,
     createListBlock(4, [4.5], [describeLog(view)?.text], 'log   '),
     createListBlock(4, [7.5], [describeLargeReads(view, diagnosis), describeMainWriter(view)], 'load  '),
     createListBlock(4, [5.1], also, 'also  '),
-    createListBlock(4, [5.2, 7.2], listPastEvents(view), 'past  '),
+    createListBlock(4, [5.2, 7.2], [...listPastEvents(view), isFull ? view.past?.sources : undefined], 'past  '),
     createListBlock(4, [6.5], [adviseOnMissingMetrics(view)?.text]),
-    createListBlock(4, [5.01], listInactiveNotes(view), 'note  '),
+    createListBlock(4, [5.01], listInactiveNotes(view, isFull), 'note  '),
     createListBlock(4, [5.02], gaps, 'note  '),
     createTextBlock(4, 5.05, formatNotChecked(view, options)),
     {
@@ -100,15 +97,13 @@ export function buildBrief(view: ClusterView, options: ReportOptions): Brief {
     },
     createTextBlock(4, 1.5, wrapParagraph(describeScope(view, options))),
   ];
-  const shown = fitBlocks(blocks);
+  const shown = fitBlocks(blocks, maxLines);
   const countShown = (block: Block) => shown.find((entry) => entry.block === block)?.count ?? 0;
   return {
     text: joinBlocks(shown),
     diagnosis,
     sentences: shown.flatMap(({ block, count }) => block.sentences?.slice(0, count) ?? []),
     members: countShown(table) === 0 ? [] : members,
-    advice,
-    lastStep: countShown(steps),
   };
 }
 
@@ -144,7 +139,7 @@ export const isInfoAdvisory = ({ check, severity }: Finding): boolean =>
 type ShownBlock = { readonly block: Block; readonly count: number; readonly text: string };
 
 /** Adds items in the order of their ranks while they fit. The headline stays, however narrow the terminal is. */
-function fitBlocks(blocks: readonly Block[]): readonly ShownBlock[] {
+function fitBlocks(blocks: readonly Block[], maxLines: number): readonly ShownBlock[] {
   const items = blocks.flatMap(({ ranks }, index) => ranks.map((rank, i) => ({ index, rank, count: i + 1 })));
   let shown = blocks.map((block) => ({ block, count: 0, text: '' }));
   for (const { index, rank, count } of items.toSorted((a, b) => a.rank - b.rank)) {
@@ -177,14 +172,16 @@ function createListBlock(
   return { group, ranks, sentences, format: (count) => wrapLabeled(sentences.slice(0, count), label) };
 }
 
-/** A list that stops halfway says so, because it would otherwise read as the whole fix. */
-function createStepsBlock(advice: NumberedAdvice): Block {
+/** All steps are in this block. A list that stops halfway says so, because it would otherwise read as the whole fix. */
+function createStepsBlock(advice: NumberedAdvice, isFull: boolean): Block {
+  const { lastImmediate, last } = advice;
+  if (isFull) return createTextBlock(2, 3, wrapAdvice(advice, last, 'do    ') + wrapManualAdvice(advice, '      '));
   const formatRest = (count: number) =>
-    count < advice.lastImmediate ? `      and ${plural(advice.last - count, '# more step')}\n` : '';
+    count < lastImmediate ? `      and ${plural(last - count, '# more step')}\n` : '';
   return {
     group: 2,
-    ranks: Array.from({ length: advice.lastImmediate }, (_, i) => (i === 0 ? 3 : 6)),
-    format: (count) => wrapAdviceRange(advice, 1, count, 'do    ') + formatRest(count),
+    ranks: Array.from({ length: lastImmediate }, (_, i) => (i === 0 ? 3 : 4.2)),
+    format: (count) => wrapAdvice(advice, count, 'do    ') + formatRest(count),
   };
 }
 
@@ -204,7 +201,7 @@ function formatMembers(view: ClusterView, members: readonly MemberView[], { quic
 
 const maxPastEvents = 3;
 
-/** The latest events from before the check, and how far it looked back. */
+/** The latest events from before the check. */
 function listPastEvents(view: ClusterView): readonly string[] {
   const entries = listRecentEntries(view).filter(
     ({ source, severity, events }) => source !== undefined && (severity !== 'info' || events.length > 0),
@@ -216,17 +213,16 @@ function listPastEvents(view: ClusterView): readonly string[] {
   return [
     ...shown.map(({ at, text }) => `${formatClock(at)} ${text}`),
     omitted > 0 && `and ${plural(omitted, '# more event')} (etcdoc top)`,
-    view.past?.sources,
   ].filter(isPresent);
 }
 
 /** Explains why a member can be marked although the verdict ignores it. */
-function listInactiveNotes({ disabledChecks = [], findings }: ClusterView): readonly string[] {
+function listInactiveNotes({ disabledChecks = [], findings }: ClusterView, isFull: boolean): readonly string[] {
   const pending = [...new Set(findings.filter(({ isPending }) => isPending).map(({ check }) => check))];
   return [
     // The notes about fsyncs and commits describe the same disks.
-    findings.find(({ isUsual, check }) => isUsual && check !== 'peer-rtt-p99')?.text,
-    findings.find(({ isUsual, check }) => isUsual && check === 'peer-rtt-p99')?.text,
+    findings.find(isModestDisk)?.text,
+    ...findings.flatMap((finding) => (isFull && finding.isUsual && !isModestDisk(finding) ? finding.text : [])),
     disabledChecks.length > 0 &&
       `${plural(disabledChecks, '# check is', '# checks are')} disabled in the config file: ${joinFirstFew(disabledChecks, 3)}`,
     pending.length > 0 && `${plural(pending, '# alert is', '# alerts are')} pending: ${joinFirstFew(pending, 3)}`,

@@ -19,7 +19,7 @@ import { wrapFacts, wrapLabeled, wrapParagraph, wrapParagraphs } from '../text-l
 import type { Brief } from './brief.ts';
 import { formatProblemDetails } from './problem-details.ts';
 
-export const detailsHint = 'Run etcdoc check -v for details.';
+export const detailsHint = 'Run etcdoc check -v for details';
 
 /** What the brief report left out. For a healthy cluster that is only its notes, unless `verbose` is set. */
 export function formatCheckDetails(view: ClusterView, brief: Brief, options: ReportOptions): string {
@@ -31,7 +31,7 @@ export function formatCheckDetails(view: ClusterView, brief: Brief, options: Rep
     formatSection('MEMBERS', table) + formatSection('CAUSES', causes) + formatSection('FINDINGS', findings) + help;
   if (!verbose && brief.diagnosis.badge.label === 'HEALTHY' && view.rules === undefined) {
     const notes = first + formatSection('NOT MEASURED', formatEndpointErrors(view, bullet));
-    return `${notes}${notes === '' ? '' : '\n'}${wrapParagraph(detailsHint)}`;
+    return `${notes}${notes === '' ? '' : '\n'}${wrapParagraph(`${detailsHint}.`)}`;
   }
   const results = listCheckResults(view, disabled);
   const gaps = quick ? [] : explainMissingData(view, results, from?.samples, verbose);

@@ -5,7 +5,7 @@ import type { Diagnosis } from '../../model/summary/diagnosis.ts';
 import { clean } from '../../text/clean.ts';
 import { wrapStepParts, wrapSteps } from '../text-layout.ts';
 
-/** The steps for the main problem as one list, which the brief report starts and the details continue. */
+/** The steps for the main problem as one list. */
 export type NumberedAdvice = {
   readonly steps: readonly Step[];
   /** One for each of `steps`. Several can share a number. */
@@ -26,11 +26,12 @@ export function numberAdvice({ do: advice, exports, next = [] }: Diagnosis): Num
 
 const isManual = (step: Step): boolean => typeof step === 'object' && step.role === 'manual';
 
-/** Wraps the steps with the numbers `first` to `last`. */
-export function wrapAdviceRange({ parts }: NumberedAdvice, first: number, last: number, label: string): string {
-  const range = parts.filter(({ number }) => number >= first && number <= last);
-  return wrapStepParts(range, label);
-}
+/** Wraps the steps up to the number `last`. */
+export const wrapAdvice = ({ parts }: NumberedAdvice, last: number, label: string): string =>
+  wrapStepParts(
+    parts.filter(({ number }) => number <= last),
+    label,
+  );
 
 /** Wraps the equivalents without etcdoc, each with the number of the step that it replaces. */
 export function wrapManualAdvice({ steps, parts, last }: NumberedAdvice, label: string): string {

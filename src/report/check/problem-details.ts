@@ -9,7 +9,6 @@ import type { Finding } from '../../model/view/finding.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { wrapLabeled, wrapParagraph, wrapSteps } from '../text-layout.ts';
 import { type Brief, isInfoAdvisory } from './brief.ts';
-import { wrapAdviceRange, wrapManualAdvice } from './numbered-advice.ts';
 
 type ProblemDetails = Readonly<Record<'causes' | 'findings' | 'help' | 'advisories', string>>;
 
@@ -28,9 +27,9 @@ const toLabel = (name: string): string => indent + name.padEnd(6);
 
 /** Lists every cause and finding with its id, and with the evidence and steps that the report has not printed yet. */
 export function formatProblemDetails(view: ClusterView, brief: Brief, verbose: boolean): ProblemDetails {
-  const context = { view, brief, verbose, printed: brief.sentences.map(toKey), printedSteps: new Set<string>() };
-  const { source } = brief.diagnosis;
-  // The main cause comes first, so that its steps follow those of the brief report.
+  const { source, next = [] } = brief.diagnosis;
+  const printedSteps = new Set([next.map(formatStep).join('\n')]);
+  const context = { view, brief, verbose, printed: brief.sentences.map(toKey), printedSteps };
   const causes = view.causes
     .toSorted((a, b) => Number(b === source) - Number(a === source))
     .map((one) => toProblem(one, view));
@@ -76,13 +75,6 @@ function formatNewSteps(steps: readonly Step[], { printedSteps }: DetailsContext
   return wrapSteps(steps, toLabel('do'));
 }
 
-/** Continues the steps of the brief report. */
-function formatRemainingSteps(steps: readonly Step[], { brief: { advice, lastStep }, printedSteps }: DetailsContext) {
-  printedSteps.add(steps.map(formatStep).join('\n'));
-  const remaining = wrapAdviceRange(advice, lastStep + 1, advice.last, toLabel('do'));
-  return remaining + wrapManualAdvice(advice, toLabel(remaining === '' ? 'do' : ''));
-}
-
 /** The evidence, the steps and the warning of a problem, without what the report has already said about it. */
 function formatBody({ source, evidence, next, dont }: Problem, hasSteps: boolean, context: DetailsContext): string {
   const isMain = source === context.brief.diagnosis.source;
@@ -90,10 +82,9 @@ function formatBody({ source, evidence, next, dont }: Problem, hasSteps: boolean
   const why = isMain
     ? takeNew([...context.brief.diagnosis.why, ...evidence], context)
     : takeNew(evidence, { printed: [] });
-  const formatSteps = isMain ? formatRemainingSteps : formatNewSteps;
   return [
     wrapLabeled(why, toLabel('why')),
-    isMain || hasSteps ? formatSteps(next, context) : '',
+    hasSteps && !isMain ? formatNewSteps(next, context) : '',
     wrapLabeled(takeNew([dont], context), toLabel("don't")),
   ].join('');
 }

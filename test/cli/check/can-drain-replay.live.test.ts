@@ -35,15 +35,19 @@ const runCanDrain = (name: string, seconds: number, ...more: readonly string[]) 
 
 describe('check --can-drain', () => {
   test('allows a follower, and allows "all" when the leader only needs to transfer leadership', async () => {
-    const { code, stdout } = await runCanDrain('all', healthySecond);
+    expect(await runCanDrain('all', healthySecond)).toMatchObject({
+      code: 0,
+      stdout: expect.stringMatching(/^YES: any one member is safe to take down\./),
+    });
+    const { code, stdout } = await runCanDrain('all', healthySecond, '-v');
     expect(code).toBe(0);
     expect(stdout.match(/: YES, /g)).toHaveLength(2);
-    expect(stdout).toMatch(/\(leader\): NOT YET, it is the leader/);
-    expect(stdout).toMatch(/\nSafe to take down one member at a time\. Move the leader before you stop it\.\n$/);
+    expect(stdout).toMatch(/\(leader\): it is the leader/);
+    expect(stdout).not.toContain('NOT YET');
     const follower = /^(\S+): YES/m.exec(stdout)?.[1] ?? '';
     expect(await runCanDrain(follower, healthySecond)).toMatchObject({
       code: 0,
-      stdout: expect.not.stringContaining('Safe to'),
+      stdout: expect.not.stringContaining('any one member'),
     });
     const leader = /^(\S+) \(leader\)/m.exec(stdout)?.[1] ?? '';
     expect((await runCanDrain(leader, healthySecond)).code).toBe(1);
@@ -103,6 +107,7 @@ describe('check --can-drain', () => {
 test('check prints the cause first', async () => {
   const { stdout } = await runProgram([
     'check',
+    '-v',
     '--replay',
     quorumLostRecording,
     '--at',

@@ -104,7 +104,7 @@ describe('1: a critical finding', () => {
         );
         expect(report.causes[0]).toMatchObject({ cause: 'member-down', subject: gone.name });
       });
-      const { code, stdout } = await checkUntilVerdict('UNHEALTHY', ...connectionFlags);
+      const { code, stdout } = await checkUntilVerdict('UNHEALTHY', '-v', ...connectionFlags);
       expect(code).toBe(1);
       expect(stdout).toMatch(/^UNHEALTHY: .*^Exit code 1\.$/ms);
       expect(stdout.indexOf('CAUSES')).toBeLessThan(stdout.indexOf('FINDINGS'));

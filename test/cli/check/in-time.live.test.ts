@@ -77,7 +77,7 @@ describe('check does not hang', () => {
     retryUntilPassing(async () => {
       for (const member of cluster.members) pause(member);
       try {
-        const result = await runTextCheck('--endpoints', cluster.endpoints.join(','), ...flags);
+        const result = await runTextCheck('-v', '--endpoints', cluster.endpoints.join(','), ...flags);
         expect(result.code).toBe(3);
         expect(result.stdout).toMatch(/^UNKNOWN: /);
         for (const endpoint of cluster.endpoints) expect(result.stdout).toContain(new URL(endpoint).host);

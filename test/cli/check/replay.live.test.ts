@@ -69,8 +69,8 @@ test('a recording gets the same diagnosis as the live cluster, and --at selects 
 
   const before = await runJsonCheck('--replay', file, ...flags, '--at', well);
   expect(before).toMatchObject({ verdict: 'healthy', exitCode: 0, at: well });
-  const { stdout } = await runTextCheck('--replay', file, ...flags);
-  expect(stdout.replaceAll('\n', ' ')).toMatch(/: recording \S+colleague\.ndjson, \d+ samples, window 2 s $/);
+  const { stdout } = await runTextCheck('-v', '--replay', file, ...flags);
+  expect(stdout.replaceAll('\n', ' ')).toMatch(/: recording \S+colleague\.ndjson, \d+ samples, window 2 s /);
 
   const early = await runProgram(['check', '--replay', file, '--at', '2001-01-01T00:00:00Z']);
   expect(early).toMatchObject({ code: 2, stdout: '' });

@@ -125,7 +125,7 @@ test('in a pipe, it prints a labeled report for each scene, ignores all settings
     expect.stringMatching(/^HEALTHY/),
     expect.stringMatching(/^DEGRADED.* cp-2 has a slow disk/),
     expect.stringMatching(/^DEGRADED.* label-sync writes/),
-    expect.stringMatching(/\nWAIT: Keep cp-1 and cp-3 up.*sudo etcdoc\n/s),
+    expect.stringMatching(/\nNext: Uncordon cp-2\..*sudo etcdoc\n/s),
   ]);
   expect(readdirSync(directory)).toEqual(['broken.yaml']);
 });

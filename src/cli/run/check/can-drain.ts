@@ -139,11 +139,12 @@ export function createDrainCheck(name: string | true, flags: DrainFlags, plan: C
     return true;
   }
 
-  function printEndOfWait(isSafe: boolean): void {
-    if (wait === undefined || (isSafe && lastReason === undefined)) return;
+  function printExpiry(): void {
+    if (wait === undefined) return;
     const elapsed = formatDuration(Math.round((performance.now() - startedAt) / 1000));
-    const reason = isSafe ? 'nothing blocks the drain anymore' : `--wait ${formatDuration(wait)} has expired`;
-    process.stderr.write(`${formatClock(Date.now())} the wait ended after ${elapsed}: ${reason}\n`);
+    process.stderr.write(
+      `${formatClock(Date.now())} the wait ended after ${elapsed}: --wait ${formatDuration(wait)} has expired\n`,
+    );
   }
 
   return {
@@ -165,7 +166,7 @@ export function createDrainCheck(name: string | true, flags: DrainFlags, plan: C
     async printAnswer(view: ClusterView, options: ReportOptions): Promise<ExitCode> {
       const drains = assess(view);
       if (view.members.length === 0 || (drains.length === 0 && view.fallbackReason !== undefined)) {
-        printEndOfWait(false);
+        printExpiry();
         await print(output === 'json' ? formatCheckJson(view, options) : formatNoMember(view));
         return 3;
       }
@@ -174,12 +175,14 @@ export function createDrainCheck(name: string | true, flags: DrainFlags, plan: C
           name === true ? 'etcdoc sees no single member on this host, so name one' : `unknown member ${name}`;
         throw new UsageError('--can-drain', `${problem}; the members are ${joinLabelsWithCommas(view.members)}`);
       }
-      printEndOfWait(getDrainExitCode(drains, isAll) === 0);
+      if (getDrainExitCode(drains, isAll) !== 0) printExpiry();
       const exitCode = adjustExitCode(getDrainExitCode(drains, isAll), options);
       const report = { ...buildCheckReport(view, options), exitCode, maintenance: drains.map(toGateJson) };
       await print(
         redactUrls(
-          output === 'json' ? formatJson(report, 2) : formatDrainAnswers(shortenNamesInResult(drains, view), isAll),
+          output === 'json'
+            ? formatJson(report, 2)
+            : formatDrainAnswers(shortenNamesInResult(drains, view), isAll, options.verbose),
         ),
       );
       return exitCode;

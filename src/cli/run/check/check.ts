@@ -22,6 +22,7 @@ import {
   formatBriefReport,
   formatCheckReport,
   formatMemberListReport,
+  formatPipeReport,
   formatTerminalReport,
 } from '../../../report/check-text.ts';
 import { colorizeReport } from '../../../report/colorize.ts';
@@ -261,12 +262,13 @@ function describeOrigin(
   };
 }
 
-/** A terminal gets no details by default, except for the findings of another rule set. */
+/** The report has no details by default, except for the findings of another rule set. */
 function pickFormatter({ output, brief, verbose, rules, listsMembers }: CheckFlags): ViewFormatter {
   if (output === 'json') return formatCheckJson;
   if (listsMembers && !verbose) return formatMemberListReport;
-  if (process.stdout.isTTY !== true) return brief ? formatBriefReport : formatCheckReport;
-  return brief || (!verbose && rules === 'etcdoc') ? formatTerminalReport : formatCheckReport;
+  if (!brief && (verbose || rules !== 'etcdoc')) return formatCheckReport;
+  if (process.stdout.isTTY) return formatTerminalReport;
+  return brief ? formatBriefReport : formatPipeReport;
 }
 
 /** Whether every endpoint refuses the connection or the TLS handshake. Waiting would not change that. */

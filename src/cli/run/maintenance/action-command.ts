@@ -11,6 +11,7 @@ import {
   type ActionStatus,
   formatActionJson,
   formatActionResult,
+  formatBriefResult,
   formatGateLines,
   formatMemberHealth,
   formatNoPlan,
@@ -41,6 +42,8 @@ type ActionCommand = {
   readonly runsUnattended?: boolean | undefined;
   /** If stdout carries data, all text goes to stderr. */
   readonly isStdoutData?: boolean | undefined;
+  /** Prints the plan only before a question, and of a successful run only its waits and its result. */
+  readonly isBrief?: boolean | undefined;
   readonly reportsMembers?: boolean | undefined;
   readonly getNote?: ((result: ActionResult) => string | undefined) | undefined;
 };
@@ -63,13 +66,8 @@ export function runActionCommand(flags: ActionFlags, command: ActionCommand): Pr
   const run = async (cancelled: AbortSignal, getSignalCode: () => number | undefined) => {
     const members: CollectedStates | undefined = command.reportsMembers ? {} : undefined;
     const { status, planned, result } = await planAndRun({ flags, command, output, members, cancelled });
-    for (const line of result ? formatGateLines(output.shorten(result), output.getTimestamp()) : [])
-      await output.writeText(line);
-    if (result?.state)
-      await output.writeText(formatRunLine('after', output.shorten(result.state), output.getTimestamp()));
     const note = result && command.getNote?.(result);
-    if (note !== undefined) await output.writeText(formatRunLine('note', note, output.getTimestamp()));
-    if (result) await output.writeText(formatActionResult(output.shorten(result)));
+    if (result) await printResult(output.shorten(result), note, command, output);
     const exitCode = status === 'cancelled' ? (getSignalCode() ?? exitCodes[status]) : exitCodes[status];
     const { action } = command;
     if (flags.output === 'json')
@@ -79,6 +77,19 @@ export function runActionCommand(flags: ActionFlags, command: ActionCommand): Pr
     return exitCode;
   };
   return runUntilSignal(run, { keepExitCode: true });
+}
+
+async function printResult(
+  result: ActionResult,
+  note: string | undefined,
+  { isBrief }: ActionCommand,
+  output: RunContext['output'],
+) {
+  if (isBrief && result.status === 'done') return output.writeText(formatBriefResult(result));
+  for (const line of formatGateLines(result, output.getTimestamp())) await output.writeText(line);
+  if (result.state) await output.writeText(formatRunLine('after', result.state, output.getTimestamp()));
+  if (note !== undefined) await output.writeText(formatRunLine('note', note, output.getTimestamp()));
+  return output.writeText(formatActionResult(result));
 }
 
 type CollectedStates = { -readonly [When in keyof MemberStates]: MemberStates[When] };
@@ -114,15 +125,15 @@ async function planAndRun(context: RunContext): Promise<RunOutcome> {
     return { status: prepared.kind, planned: prepared };
   }
   const { plan } = prepared;
-  await output.writeText(formatPlan(output.shorten(plan)));
+  const needsAnswer = flags.yes !== true && plan.confirm !== undefined;
+  if (!command.isBrief || needsAnswer || isDryRun(flags)) await output.writeText(formatPlan(output.shorten(plan)));
   if (isDryRun(flags)) {
     await reportMembers('before', context);
     await output.writeText(cleanLines('Nothing was changed (--dry-run).\n'));
     return { status: 'planned', planned: plan };
   }
-  if (flags.output === 'json' && flags.yes !== true && plan.confirm !== undefined && canPrompt())
-    process.stderr.write(formatPlan(plan));
-  const skipsPrompt = command.runsUnattended && !isAttended();
+  if (flags.output === 'json' && needsAnswer && canPrompt()) process.stderr.write(formatPlan(plan));
+  const skipsPrompt = (command.runsUnattended && !isAttended()) || (command.isBrief && flags.yes === true);
   const subject = { command: command.action, isPlanShown: flags.output === 'text' };
   const prompt = skipsPrompt ? async () => true : createTerminalPrompt(subject, flags.yes === true, cancelled);
   const run = await prepared.confirm(prompt).catch(failBeforeRun);
@@ -139,7 +150,7 @@ async function planAndRun(context: RunContext): Promise<RunOutcome> {
 async function printEvents(
   events: AsyncIterable<ActionEvent>,
   plan: ActionPlan,
-  { output }: RunContext,
+  { command, output }: RunContext,
 ): Promise<ActionResult> {
   let result: ActionResult | undefined;
   let lastWait: string | undefined;
@@ -150,7 +161,7 @@ async function printEvents(
     if (waitsFor !== undefined && waitsFor !== lastWait && !output.isTerminal)
       await output.writeText(formatWaitingLine(output.shorten(waitsFor), Date.now()));
     lastWait = waitsFor ?? lastWait;
-    if (event.kind === 'step' && hasStepLines(plan))
+    if (event.kind === 'step' && hasStepLines(plan) && !command.isBrief)
       await output.writeText(formatStepOutcome(output.shorten(event.outcome), output.getTimestamp()));
     if (event.kind === 'result') result = event.result;
   }

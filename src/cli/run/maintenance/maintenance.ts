@@ -27,6 +27,7 @@ export const runMoveLeader = (to: string | undefined, flags: ActionFlags): Promi
 export type DrainReadyFlags = ActionFlags & {
   readonly wait?: boolean | undefined;
   readonly release?: boolean | undefined;
+  readonly verbose?: boolean | undefined;
   readonly ignore?: string | undefined;
   readonly timeout: number;
   /** Milliseconds since the epoch. */
@@ -37,7 +38,7 @@ export type DrainReadyFlags = ActionFlags & {
 export function runDrainReady(name: string, flags: DrainReadyFlags, command: Command): Promise<number> {
   const { wait = false, timeout, since } = flags;
   if (since !== undefined && !wait) throw new UsageError('--since', 'it applies only with --wait', 'add --wait');
-  return connectAndRun('drain-ready', flags, (view, _disk, _clusterFlags, config) => {
+  const makePlan: MakePlanWithConfig = (view, _disk, _clusterFlags, config) => {
     const ignoredReasons = readIgnoredReasons(flags, process.env, config);
     const member = resolveMember(view, name);
     if (member === undefined) return reportNoResponse(view);
@@ -45,7 +46,8 @@ export function runDrainReady(name: string, flags: DrainReadyFlags, command: Com
     if (wait)
       return planWaitForRestart(view, member, timeout, since, command.getOptionValueSource('timeout') !== 'default');
     return planDrainReady({ ...view, ignoredReasons }, member, timeout, flags.yes === true);
-  });
+  };
+  return connectAndRun('drain-ready', flags, makePlan, { isBrief: flags.verbose !== true });
 }
 
 export type SnapshotFlags = ActionFlags & { readonly replace?: boolean | undefined };
@@ -98,13 +100,15 @@ export const runCompact = (revision: bigint | undefined, flags: ActionFlags): Pr
 export const runDisarm = (alarms: readonly KnownAlarm[], flags: ActionFlags): Promise<number> =>
   connectAndRun('disarm', flags, (view) => planDisarm(view, alarms.length === 0 ? undefined : alarms));
 
+type MakePlanWithConfig = (
+  ...args: [...Parameters<MakePlan>, clusterFlags: string, config: Config | undefined]
+) => ReturnType<MakePlan>;
+
 async function connectAndRun(
   action: ActionId,
   flags: ActionFlags,
-  makePlan: (
-    ...args: [...Parameters<MakePlan>, clusterFlags: string, config: Config | undefined]
-  ) => ReturnType<MakePlan>,
-  overrides: Pick<Parameters<typeof runActionCommand>[1], 'options' | 'isStdoutData'> = {},
+  makePlan: MakePlanWithConfig,
+  overrides: Pick<Parameters<typeof runActionCommand>[1], 'options' | 'isStdoutData' | 'isBrief'> = {},
 ): Promise<number> {
   const { plan, config } = await readConnection(flags, { isMaintenance: true });
   const connection = await createConnector(plan)();
