@@ -41,7 +41,7 @@ const delayChecks = ['slow-apply', 'slow-read-index', 'linearizable-read'] as co
 const slowRequestSeconds = 0.1;
 const recentSeconds = 30;
 
-/** A member is to blame for slow requests only if those of the other followers are fast. */
+/** A member is to blame for slow requests only if the leader and the other followers are fast. */
 function explainSharedDelay(context: CauseContext): PossibleCause | undefined {
   const { view, moment, commands } = context;
   const support = getFindings(context, delayChecks).filter(({ severity, isUsual }) => severity !== 'info' && !isUsual);
@@ -52,14 +52,15 @@ function explainSharedDelay(context: CauseContext): PossibleCause | undefined {
     moment.past(recentSeconds).filter((past) => (measureReadDelay(past, id) ?? 0) > slowRequestSeconds).length;
   const isOwnFault = ({ id, reads }: MemberView) =>
     reads === 'slow' || reads === 'blocked' || getFindings(context, ['apply-lag'], id).length > 0;
-  if (followers.length < 2 || view.members.some(isOwnFault) || followers.some((member) => countSlowReads(member) < 2))
-    return undefined;
   const heartbeats = getFindings(context, ['heartbeat-failures'], leader.id);
+  const isLeaderSlow = heartbeats.length > 0 && support.some(({ subject }) => subject === leader.id);
+  const areAllSlow = followers.length > 1 && followers.every((member) => countSlowReads(member) >= 2);
+  if (!(isLeaderSlow || areAllSlow) || view.members.some(isOwnFault)) return undefined;
   return {
     confidence: 'medium',
     title: 'slow reads',
     headline: 'Reads are slow.',
-    effect: 'Reads and writes work, but are slow through every follower.',
+    effect: `Reads and writes work, but ${areAllSlow ? 'are slow through every follower' : 'can be slow'}.`,
     holdsVoters: true,
     chart: 'linearizableReadSeconds',
     support,

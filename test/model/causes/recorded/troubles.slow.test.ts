@@ -30,7 +30,7 @@ test.each([
   ],
   ['reset-controller', /^A separate cluster responds at the address of h1/, /original data/, /certificate|firewall/],
   ['defrag-at-start', /does not serve clients yet/, /etcdoc check/, /its peers|[Rr]estart|Kill/],
-  ['slow-leader', /^Reads are slow\.$/, /etcdoc check/, /^cp-\d/],
+  ['slow-leader', /^Reads are slow\.$/, /etcdoc check/, /^cp-[12]/],
 ])('%s: the cause is the headline, and wrong advice never appears', async (name, headline, firstStep, wrong) => {
   const diagnoses = (await replay(name)).map(getDiagnosis);
   expect(formatStep(diagnoses.findLast((one) => headline.test(one.headline))?.do[0] ?? '')).toMatch(firstStep);
