@@ -84,7 +84,6 @@ const reviewed: readonly (readonly [part: string, why: string])[] = [
     'remove that gate',
     'Remove the endpoint from the list',
     "Remove etcd's CPU limit",
-    'remove its CPU limit',
     'Remove that flag',
     'replace all --experimental-* settings',
     'replace --debug, --log-output',

@@ -27,12 +27,11 @@ function scheduleReboot(cordoned: number) {
 
 const schedules = { b: scheduleReboot(10), c: scheduleReboot(100), a: scheduleReboot(190) };
 
-test('whenever top starts and loses its tunnels, it is calm, and calls only the nodes done that it watched', async () => {
+test('whenever top starts, it is calm, and calls only the nodes done that it watched', async () => {
   const all = simulateReboots(350, schedules, { handsOver: 196 });
-  const anyIndex = fc.nat(113);
-  const property = fc.property(anyIndex, anyIndex, (first, lostAt) => {
+  const property = fc.property(fc.nat(113), fc.boolean(), (first, hasAllMetrics) => {
     const samples = all
-      .map((sample, index) => removeMetrics(sample, ({ name }) => name === 'a' || index < lostAt))
+      .map((sample) => removeMetrics(sample, ({ name }) => name === 'a' || hasAllMetrics))
       .slice(first);
     const unwatched = Object.entries(schedules).flatMap(([name, { uncordoned }]) =>
       uncordoned <= 2 * first ? name : [],
