@@ -201,7 +201,7 @@ describe('the image', skipFor(containerSkipReason), () => {
       expect(stdout).toContain('3/3 members up');
       const denied = await once();
       expect(denied.code).toBe(1);
-      expect(denied.stdout.replace(/\s+/g, ' ')).toContain(`permission denied: /${data}/db/etcd/config: run as root`);
+      expect(denied.stdout).toContain("Run as root to read etcd's settings.");
     } finally {
       await containerd.stop();
       await server.stop();
