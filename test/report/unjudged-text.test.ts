@@ -24,11 +24,7 @@ const seenOnce: Reading = { value: 0.204, level: 'unknown', unknown: collecting 
 
 test.each([
   ['a slow round trip that only one record has', makeEarlyView(seenOnce, 0.002), 'one peer round trip took 204 ms'],
-  [
-    'a slow read before there is a record',
-    makeEarlyView(unseen, 0.409),
-    'one read took 409 ms, possibly due to a slow network',
-  ],
+  ['a slow read before there is a record', makeEarlyView(unseen, 0.409), 'one read took 409 ms'],
 ])('%s: in the first three lines of both reports, and in JSON', (_, view, text) => {
   const line = `Not confirmed: ${text}. Use --window 65 to check it.`;
   for (const format of [formatBriefReport, formatCheckReport])

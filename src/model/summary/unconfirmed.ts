@@ -50,7 +50,7 @@ function describeSlowNetwork(view: ClusterView): string | undefined {
   );
   // A slow disk or high load also slows reads, but those have their own findings.
   if (read === undefined || assessCluster(view).verdict !== 'healthy') return undefined;
-  return `one read took ${formatSeconds(read)}, possibly due to a slow network`;
+  return `one read took ${formatSeconds(read)}`;
 }
 
 function findMax(members: readonly MemberView[], select: (readings: MemberView['readings']) => number | undefined) {
