@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { escapeKey } from '../../collector/etcd-files/keys.ts';
 import type { EtcdClient, KeyRecord } from '../../collector/transport/grpc/etcd-client.ts';
 import { getNextKey, getPrefixEnd, unboundedKey } from '../../collector/transport/grpc/key-ranges.ts';
@@ -13,6 +12,7 @@ import { createProgress, runToEnd } from '../../system/progress.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { joinNames } from '../../util/format.ts';
 import { callAnyMember } from '../member-calls.ts';
+import { createThrottle } from './throttle.ts';
 
 type Cluster = {
   readonly view: ClusterView;
@@ -33,9 +33,9 @@ export async function listClusterKeys(cluster: Cluster, query: KeyQuery, onCount
     yield createProgress(0, 1, member.label);
     return { member, ...(await startListing(cluster, member, query.prefixes)) };
   });
-  const { member, revision, prefixes, notes } = await runToEnd(attempts);
+  const { member, revision, prefixes, notes, probe } = await runToEnd(attempts);
 
-  const throttle = createThrottle();
+  const throttle = await createThrottle(probe);
   const want = query.withSizes ? 'values' : 'keys';
   const fetchPage: FetchPage<KeyRecord> = (range) =>
     throttle(() => cluster.client(member.id).values({ ...range, revision, want }, cluster.deadlineMs));
@@ -53,7 +53,7 @@ export async function listClusterKeys(cluster: Cluster, query: KeyQuery, onCount
   return { source: member.label, revision: Number(revision), pages, notes };
 }
 
-/** Returns the latest revision and the prefixes that the user can read. Rejects if none is readable. */
+/** Returns the latest revision, the prefixes that the user can read, and a cheap read. Rejects if none is readable. */
 async function startListing({ client, deadlineMs }: Cluster, member: MemberView, requested: KeyListQuery['prefixes']) {
   const fetchRevision = async (prefix: Uint8Array, serializable: boolean) => {
     const key = prefix.length === 0 ? unboundedKey : prefix;
@@ -70,7 +70,8 @@ async function startListing({ client, deadlineMs }: Cluster, member: MemberView,
     ...(denied.length > 0 ? [`This user is not allowed to read ${joinNames(denied)}.`] : []),
     ...(newest === undefined ? [`No leader has confirmed that ${member.label} has the newest keys.`] : []),
   ];
-  return { revision: newest ?? (await fetchRevision(first, true)), prefixes, notes };
+  const probe = () => fetchRevision(first, newest === undefined);
+  return { revision: newest ?? (await probe()), prefixes, notes, probe };
 }
 
 /** Returns the range of keys that have the prefix and sort after `after`, or no range if there can be none. */
@@ -111,28 +112,4 @@ async function* sortKeys(pages: Pages, { order, withSizes }: KeyQuery, onCount: 
     onCount(undefined);
   }
   yield* table.sorted(order, withSizes ? ['size', 'writes', 'revision'] : ['writes', 'revision'], false);
-}
-
-/** The member gets a pause three times as long as it worked. */
-const pauseFactor = 3;
-const pauseMs = { min: 5, max: 1000 };
-
-/** Inserts pauses between calls. The fastest call approximates the RTT, which does not count as work. */
-function createThrottle(): <T>(call: () => Promise<T>) => Promise<T> {
-  let fastestMs = Number.POSITIVE_INFINITY;
-  let owedMs = 0;
-  return async (call) => {
-    if (owedMs >= pauseMs.min) {
-      await sleep(Math.min(owedMs, pauseMs.max));
-      owedMs = 0;
-    }
-    const start = performance.now();
-    try {
-      return await call();
-    } finally {
-      const elapsedMs = performance.now() - start;
-      fastestMs = Math.min(fastestMs, elapsedMs);
-      owedMs += pauseFactor * (elapsedMs - fastestMs);
-    }
-  };
 }
