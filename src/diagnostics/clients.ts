@@ -95,6 +95,7 @@ export const clientsDiagnostic: Diagnostic<ClientsData> = {
   summary: 'list connected clients, and slow and rejected requests',
   effect: 'read',
   needs: 'host',
+  usesRates: true,
   help: "Reads the connections to the client port from this host's kernel, and slow requests from the logs of etcd and the API server. Shows rejected requests from the metrics. With a kubeconfig, it scrapes the API server for the top readers. Sends no request to etcd.",
   flags: ['--log-file', '--since'],
   examples: [['List the clients of the member on this host', 'sudo etcdoc diagnose clients']],

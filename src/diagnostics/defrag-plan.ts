@@ -10,6 +10,7 @@ export const defragPlanDiagnostic: Diagnostic<DefragPlan> = {
   summary: 'show how much space a defragmentation frees',
   effect: 'read',
   needs: 'members',
+  usesRates: true,
   help: 'Uses the current sizes and sends no request to etcd.',
   examples: [
     ['Show the plan', 'etcdoc diagnose defrag-plan'],

@@ -71,6 +71,7 @@ export const diskDiagnostic: Diagnostic<DiskData> = {
   summary: 'find the processes that compete with etcd for its disk',
   effect: 'read',
   needs: 'host',
+  usesRates: true,
   help: `Watches the WAL disk on this host, and the processes that write to it, for ${watchSeconds} seconds. Writes nothing and sends no request to etcd.`,
   examples: [['Watch the disk of the member on this host', 'sudo etcdoc diagnose disk']],
   async *run({ location, view, signal }) {

@@ -101,6 +101,7 @@ export const logsDiagnostic: Diagnostic<LogsData> = {
   summary: "find problems and exit reasons in etcd's server log",
   effect: 'read',
   needs: 'host',
+  usesRates: true,
   help: "Reads the server log of the local etcd (by default the last day), its last exit reason, and slow requests in the API server's log. Works while etcd is down.",
   flags: ['--log-file', '--since'],
   examples: [

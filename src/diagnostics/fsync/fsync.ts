@@ -27,6 +27,7 @@ export const fsyncDiagnostic: Diagnostic<FsyncData> = {
   summary: 'benchmark the fsync latency of the WAL disk (writes a file)',
   effect: 'write',
   needs: 'host',
+  usesRates: true,
   help: `Writes up to ${maxSize} to a file on the WAL disk of this host for ${probeSeconds} s, the way etcd writes its WAL, and removes the file. Asks first, because it competes with etcd for the disk.`,
   flags: ['--window', '--yes'],
   examples: [['Test the disk of the member on this host', 'sudo etcdoc diagnose fsync']],

@@ -36,6 +36,7 @@ export const perfDiagnostic: Diagnostic<PerfRunData> = {
   summary: 'benchmark the write throughput of the cluster (writes keys)',
   effect: 'write',
   needs: 'members',
+  usesRates: true,
   help: `Writes a load like etcdctl check perf (--load s, m, l or xl: 150, 1000, 8000 or 15000 puts/s, for ${defaultSeconds} s or --duration), names the bottleneck and deletes its keys. Asks first. Refuses if the cluster is unhealthy, an alarm is active or more than 70% of the quota is used.`,
   flags: ['--load', '--duration', '--yes'],
   examples: [

@@ -41,6 +41,8 @@ export type DiagnosticEntry = {
   readonly effect: 'read' | 'write';
   /** `members` must be reachable. `host` reads local files, even while etcd is down. `nothing` uses only its input. */
   readonly needs: 'members' | 'host' | 'nothing';
+  /** Set if its result uses rates or percentiles, which need two samples. */
+  readonly usesRates?: boolean | undefined;
   /** Set if it reads a whole database, or much of one, which adds load to the cluster or its disk. */
   readonly isHeavy?: boolean | undefined;
   /** If one of these checks has a finding, a bundle runs the diagnostic despite its load. */
