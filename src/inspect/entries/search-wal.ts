@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import {
   listWalFiles,
   parseFirstIndex,
+  type RaftEntry,
   readHardState,
   readRaftEntry,
   readSnapshotIndex,
@@ -17,13 +18,15 @@ import type { WalCluster } from '../wal/wal-cluster.ts';
 import { createEntryDecoder, type DecodeOptions } from './decode-entry.ts';
 import { applyEntryFilter, canBeInTimeRange, type EntryFilter, hasKeyFilter } from './entry-filter.ts';
 import { createLeaseTracker } from './lease-tracker.ts';
-import { createEntryClock, readWalMtime, timeResolutionMs, type WalFiles } from './wal-time.ts';
+import { countFilesBefore, createEntryClock, readWalMtime, timeResolutionMs, type WalFiles } from './wal-time.ts';
 
 const pollIntervalMs = 200;
 /** The maximum number of entries that wait for a later timestamp to bound their time. */
 const maxUntimed = 20_000;
 /** The limit for their size, if they hold their values. */
 const maxUntimedBytes = 16 * 1024 * 1024;
+/** The time and the writer of an entry depend on the entries shortly before it. */
+const leadInEntries = 5000;
 /** Matches are yielded after this many WAL bytes, or after this many entries when following. */
 const batchSize = { bytes: 1024 * 1024, entries: 500 };
 
@@ -54,16 +57,36 @@ export function createWalSearch(
     for (const entry of timed) if (canBeInTimeRange(entry, filter)) matches.push(entry);
   };
 
-  const commitBuffer = createCommitBuffer(options, (entry) => {
+  // Only earlier entries show which keys have leases.
+  const skipBelow = leases === undefined ? (filter.fromIndex ?? 0) - leadInEntries : 0;
+  let isPartial = false;
+  let lastEmitted = 0;
+  /** Whether no later entry can match, and all matches have their times. */
+  const isPastRange = () =>
+    untimed.length === 0 &&
+    (lastEmitted > (filter.toIndex ?? Number.POSITIVE_INFINITY) ||
+      (clock.now() ?? 0) > (filter.to ?? Number.POSITIVE_INFINITY));
+
+  const commitBuffer = createCommitBuffer(options, skipBelow, (entry) => {
+    lastEmitted = entry.index;
     const latest = clock.add(entry);
     if (latest !== undefined || untimed.length >= maxUntimed || untimedBytes >= maxUntimedBytes) flushUntimed(latest);
-    const match = matchEntry(entry);
+    const match = isPastRange() ? undefined : matchEntry(entry);
     if (match === undefined) return;
     untimed.push({ ...match, earliest: clock.now() });
     if (options.withValues) untimedBytes += match.bytes;
   });
 
-  function* readPast(files: readonly string[] = wal.files): Generator<readonly DetailedEntry[]> {
+  async function* readPast(allFiles: readonly string[], canStop: boolean): AsyncGenerator<readonly DetailedEntry[]> {
+    const skippedByTime =
+      leases === undefined ? await countFilesBefore({ directory, files: allFiles }, filter.from) : 0;
+    const files = allFiles.slice(
+      Math.max(
+        skippedByTime,
+        allFiles.findLastIndex((name) => parseFirstIndex(name) <= skipBelow),
+      ),
+    );
+    isPartial = files.length < allFiles.length || skipBelow > Math.max(1, parseFirstIndex(files[0] ?? ''));
     const isLive = findFileLock(join(directory, files.at(-1) ?? '')) !== undefined;
     let reportedBytes = 0;
     for (const bytes of readWalFiles(directory, files, isLive, commitBuffer.visitor, wal.isExcerpt)) {
@@ -71,6 +94,9 @@ export function createWalSearch(
       reportedBytes = bytes;
       onProgress(bytes);
       yield matches.splice(0);
+      if (!canStop || !isPastRange()) continue;
+      isPartial = true;
+      return;
     }
     commitBuffer.flush();
     flushUntimed(Math.max(readWalMtime({ directory, files }), (clock.now() ?? 0) + timeResolutionMs));
@@ -100,7 +126,8 @@ export function createWalSearch(
     const past = includePast || leases !== undefined ? files : files.slice(-1);
     // The follower stops at a break and waits there forever, so the entries behind it are not new.
     const isStuck = () => commitBuffer.hasBreakIn(files.at(-1));
-    for (const batch of readPast(past)) yield batch.filter(({ index }) => includePast || (index > start && !isStuck()));
+    for await (const batch of readPast(past, false))
+      yield batch.filter(({ index }) => includePast || (index > start && !isStuck()));
     if (!isStuck()) yield* pollEntries(follower, startedAt, onGap);
   }
 
@@ -121,10 +148,11 @@ export function createWalSearch(
   }
 
   return {
-    readPast: () => readPast(),
+    readPast: () => readPast(wal.files, true),
     follow,
     /** Describes the part of the existing WAL that has been read. */
     getCoverage: (): WalCoverage => ({
+      isPartial,
       olderLeases: 0,
       hasTooManyLeasedKeys: false,
       ...commitBuffer.getCoverage(),
@@ -149,7 +177,7 @@ function createMemberNamer(known: ReadonlyMap<string, string>): (entry: Detailed
 const maxUncommitted = 20_000;
 
 /** Buffers WAL entries and emits them once committed, so that entries overwritten by a new leader never appear. */
-function createCommitBuffer(options: DecodeOptions, emit: (entry: DetailedEntry) => void) {
+function createCommitBuffer(options: DecodeOptions, skipBelow: number, emit: (entry: DetailedEntry) => void) {
   const decode = createEntryDecoder(options);
   const uncommitted: DetailedEntry[] = [];
   let lastBrokenFile: string | undefined;
@@ -164,8 +192,9 @@ function createCommitBuffer(options: DecodeOptions, emit: (entry: DetailedEntry)
       emit(entry.index > committed ? { ...entry, pending: true } : entry);
   };
 
-  const append = (entry: DetailedEntry): void => {
-    const { index } = entry;
+  const append = (raftEntry: RaftEntry): void => {
+    const { index } = raftEntry;
+    const entry = index < skipBelow ? undefined : decode(raftEntry);
     while ((uncommitted.at(-1)?.index ?? 0) >= index) uncommitted.pop();
     if (last !== undefined && index > last + 1) {
       missing += index - last - 1;
@@ -175,14 +204,14 @@ function createCommitBuffer(options: DecodeOptions, emit: (entry: DetailedEntry)
     }
     first ??= index;
     last = index;
-    uncommitted.push(entry);
+    if (entry !== undefined) uncommitted.push(entry);
     if (uncommitted.length > maxUncommitted) emitUpTo(index - maxUncommitted / 2);
   };
 
   const visitor: WalVisitor = {
     add: ({ type, data }) => {
       try {
-        if (type === 'entry') append(decode(readRaftEntry(data)));
+        if (type === 'entry') append(readRaftEntry(data));
         else if (type === 'state') committed = readHardState(data).committed;
         else if (type === 'snapshot') snapshotIndex = Math.max(snapshotIndex, readSnapshotIndex(data));
       } catch {

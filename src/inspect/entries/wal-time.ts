@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import type { WalRecord } from '../../collector/etcd-files/record-parser.ts';
 import { readRaftEntry, readSnapshotIndex } from '../../collector/etcd-files/wal-file.ts';
 import { runInSlices } from '../../system/slices.ts';
+import { tryOr } from '../../system/try-or.ts';
 import type { DetailedEntry, WalCoverage } from '../model/wal.ts';
 import { readWalFiles } from '../wal/read-records.ts';
 import { createEntryDecoder } from './decode-entry.ts';
@@ -24,6 +25,38 @@ export function findLastObjectTime(wal: WalFiles): Promise<number | undefined> {
     if (type === 'entry') clock.add(decode(readRaftEntry(data)));
     return clock.now();
   });
+}
+
+/** Returns how many of the oldest files end before the time `from`, without reading them. */
+export async function countFilesBefore(wal: WalFiles, from: number | undefined): Promise<number> {
+  if (from === undefined) return 0;
+  for (let count = wal.files.length - 1; count > 0; count -= 1) {
+    const time = await findCurrentTime(wal, wal.files.slice(count, count + 1));
+    if (time !== undefined && time + timeResolutionMs < from) return count;
+  }
+  return 0;
+}
+
+/** Returns the time of the first lease renewal, or else the newest time. Any other object can be older than its entry. */
+async function findCurrentTime(wal: WalFiles, files: readonly string[]): Promise<number | undefined> {
+  const clock = createEntryClock(readWalMtime(wal));
+  const decode = createEntryDecoder();
+  let isRenewed = false;
+  const add = ({ type, data }: WalRecord): boolean => {
+    const entry = type === 'entry' ? tryOr(() => decode(readRaftEntry(data)), undefined) : undefined;
+    if (entry === undefined) return true;
+    const isNewer = clock.add(entry) !== undefined;
+    isRenewed ||= isNewer && entry.writes.some(({ renewedAt }) => renewedAt !== undefined);
+    return true;
+  };
+  function* readUntilRenewal(): Generator<void> {
+    for (const _ of readWalFiles(wal.directory, files, false, { add, onCorrupt: () => undefined })) {
+      if (isRenewed) return;
+      yield;
+    }
+  }
+  await runInSlices(readUntilRenewal());
+  return clock.now();
 }
 
 /** An mtime from before etcd 3 was released means that a copy lost the real one. */

@@ -148,6 +148,8 @@ export type WalCoverage = {
   /** The first and last timestamp in the stored objects, in ms since epoch. */
   readonly from?: number | undefined;
   readonly to?: number | undefined;
+  /** Entries outside the searched range were skipped. */
+  readonly isPartial: boolean;
   /** The number of missing entries in that range. `broken` counts the breaks that can hide entries. */
   readonly missing: number;
   readonly broken: number;

@@ -37,7 +37,7 @@ function makeWal(files: readonly (readonly WalRecordSpec[])[] = [1, 11, 21].map(
 async function judge(directory: string) {
   const files = readdirSync(directory);
   const search = createWalSearch({ directory, files }, {}, await findWalCluster(directory, files), () => {});
-  const last = [...search.readPast()].flat().at(-1)?.index;
+  const last = (await Array.fromAsync(search.readPast())).flat().at(-1)?.index;
   const { level } = assessWal(await readWal(directory, files));
   return { level, isComplete: search.getCoverage().broken === 0, last };
 }
