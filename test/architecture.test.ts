@@ -94,8 +94,8 @@ describe('top and serve', () => {
     readTableLines: '/proc has no disk.',
     readConfigLines:
       "The runtime's resolver also reads /etc/hosts and resolv.conf, and every lookup keeps them cached.",
-    'src/cli/process/standard-output.ts':
-      'Batch mode waits for its output before the next poll, as it does for a pipe.',
+    'src/cli/process/standard-output.ts': 'Only batch mode writes to a file on stdout, and that file is its purpose.',
+    'src/cli/process/terminal-output.ts': 'The descriptor is a non-blocking terminal.',
     parseBoltPages: 'It passes the parser loaded pages instead of a file descriptor.',
     checkSnapshots: 'top runs it in a child process.',
     expandLogPaths: 'Only the command line can name log files.',

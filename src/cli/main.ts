@@ -1,7 +1,7 @@
 import './process/debugger-signal.ts';
 import { UsageError } from '../text/errors.ts';
 import { ignoreHangUpWithoutTerminal } from './process/signals.ts';
-import { flushOutput, ignoreStreamErrors, printError, printSync } from './process/standard-output.ts';
+import { flushOutput, prepareStreams, printError, printSync } from './process/standard-output.ts';
 import { checkNodeVersion, version } from './process/version.ts';
 
 const args = process.argv.slice(2);
@@ -14,7 +14,7 @@ if (args.length === 1 && args[0] === '--file-helper')
 if (args.length === 1 && args[0] === '--backup-helper')
   await (await import('../diagnostics/backup/scan-process.ts')).runBackupHelper();
 
-ignoreStreamErrors();
+prepareStreams();
 ignoreHangUpWithoutTerminal();
 try {
   checkNodeVersion();

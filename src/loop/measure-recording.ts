@@ -1,18 +1,15 @@
+import { type ReadOptions, readRecording } from '../collector/recording/read-recording.ts';
 import { createMonitor, type MonitorOptions } from '../model/monitor.ts';
 import type { ClusterSample } from '../model/sample/sample.ts';
 import type { Finding } from '../model/view/finding.ts';
 import type { ClusterView } from '../model/view/view.ts';
-import { createGarbageCollection } from '../system/garbage-collection.ts';
 import { canReadTwice } from '../system/regular-file.ts';
 import { formatErrorLine, UsageError } from '../text/errors.ts';
 import { formatIsoTime } from '../util/time.ts';
 import { createReplayFeed } from './feed.ts';
 import type { SampledView } from './measure.ts';
 
-type ReplayOptions = MonitorOptions & {
-  /** Samples after this time (ms since epoch) are ignored. */
-  readonly until?: number | undefined;
-};
+type ReplayOptions = MonitorOptions & ReadOptions;
 
 /** An alert without a finding ends within a minute, and can return as the same alert for another 30 seconds. */
 const settleMs = 120_000;
@@ -33,34 +30,27 @@ export async function measureRecording(path: string, options: ReplayOptions): Pr
 async function replay(path: string, options: ReplayOptions, checkedMs: number | undefined) {
   const monitor = createMonitor(options);
   const tail: ClusterSample[] = [];
-  const collectGarbage = createGarbageCollection();
   const add = (sample: ClusterSample, method: 'push' | 'append') => {
     try {
       monitor[method](sample);
-      collectGarbage();
     } catch (error) {
       process.stderr.write(formatErrorLine(new Error(`derive: ${String(error)}`)));
     }
   };
-  let samples = 0;
   const gaps: string[] = [];
-  for await (const sample of (await createReplayFeed(path, undefined, (text) => gaps.push(text))()).source) {
-    if (sample.at > (options.until ?? Number.POSITIVE_INFINITY)) {
-      if (samples > 0) break;
-      throw new UsageError('--at', `the recording starts at ${formatIsoTime(sample.at)}`, 'choose a later time');
-    }
-    samples += 1;
-    if (checkedMs === undefined) add(sample, 'push');
-    else {
-      tail.push(sample);
-      while (isLongEnough(tail, checkedMs)) add(tail.shift() as ClusterSample, 'append');
-    }
-  }
+  const { source } = await createReplayFeed(path, undefined, (text) => gaps.push(text))();
+  const { count: samples, nextAt } = await readRecording(source, options, (sample) => {
+    if (checkedMs === undefined) return add(sample, 'push');
+    tail.push(sample);
+    while (isLongEnough(tail, checkedMs)) add(tail.shift() as ClusterSample, 'append');
+  });
+  if (samples === 0 && nextAt !== undefined)
+    throw new UsageError('--at', `the recording starts at ${formatIsoTime(nextAt)}`, 'choose a later time');
   const older = trackOlderProblems(tail[0]?.at ?? 0);
-  for (const sample of tail) {
+  await readRecording(tail, { onProgress: options.onProgress }, (sample) => {
     add(sample, 'push');
     if (tail.length < samples && monitor.latest) older.update(monitor.latest);
-  }
+  });
   const view = monitor.latest;
   return { view, samples, gaps, hasOlderProblem: view !== undefined && listDatedProblems(view).some(older.has) };
 }

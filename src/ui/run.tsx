@@ -14,6 +14,8 @@ export type RunScreenOptions = {
   readonly readsKeys: boolean;
   readonly queriesBackground?: boolean | undefined;
   readonly alternateScreen: boolean;
+  /** Whether the terminal has not accepted the last frame yet. stdout emits `drain` once it has. */
+  readonly isStalled?: (() => boolean) | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly state?: Partial<UiState> | undefined;
 };
@@ -52,6 +54,7 @@ export async function runScreen(host: Host, options: RunScreenOptions): Promise<
     display: options.display,
     state: { ...initialState, ...options.state },
     ...getTerminalSize(stdout),
+    isStalled: options.isStalled,
     tools: {
       quit() {
         reason = 'quit';
@@ -66,7 +69,7 @@ export async function runScreen(host: Host, options: RunScreenOptions): Promise<
     if (error.code !== 'EPIPE' && error.code !== 'EIO') throw error;
     exit();
   };
-  stdout.on('error', onStdoutError);
+  stdout.on('error', onStdoutError).on('drain', screen.catchUp);
   const stdin = options.readsKeys ? process.stdin : undefined;
   // Leaving raw mode fails on a closed terminal, and an `error` event without a listener would abort the exit.
   stdin?.on('error', () => {}).on('close', hangUp);
@@ -114,7 +117,7 @@ export async function runScreen(host: Host, options: RunScreenOptions): Promise<
     query?.finish();
     screen.close();
     options.signal?.removeEventListener('abort', exit);
-    stdout.off('error', onStdoutError);
+    stdout.off('error', onStdoutError).off('drain', screen.catchUp);
     stdin?.off('close', hangUp);
     process.off('uncaughtException', onUncaught);
     suspension.close();

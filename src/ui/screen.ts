@@ -22,6 +22,7 @@ export type ScreenOptions = {
   readonly columns: number;
   readonly rows: number;
   readonly tools: Omit<ScreenTools, 'dispatch' | 'notify'>;
+  readonly isStalled?: (() => boolean) | undefined;
 };
 
 export function createScreen(host: Host, options: ScreenOptions) {
@@ -30,9 +31,11 @@ export function createScreen(host: Host, options: ScreenOptions) {
   let repaintCount = 0;
   let cached: { readonly version: number; readonly frame: Frame } | undefined;
   const listeners = new Set<() => void>();
+  let isBehind = false;
   const emitChange = () => {
     version += 1;
-    for (const listener of listeners) listener();
+    isBehind = options.isStalled?.() === true;
+    if (!isBehind) for (const listener of listeners) listener();
   };
   const followPlayback = () => {
     if (!host.playback) return;
@@ -98,6 +101,10 @@ export function createScreen(host: Host, options: ScreenOptions) {
     },
     /** Increases whenever the frame could have changed. */
     version: () => version,
+    /** Draws the changes that were skipped while the terminal was stalled. */
+    catchUp: () => {
+      if (isBehind) emitChange();
+    },
     frame,
     press,
     /** Pasted text goes only into a prompt, and is never treated as key presses. */

@@ -2,6 +2,7 @@ import { fstatSync, writeSync } from 'node:fs';
 import { waitAtMost } from '../../system/deadline.ts';
 import type { PrintableText } from '../../text/clean.ts';
 import { describeWriteError, formatErrorLine } from '../../text/errors.ts';
+import { unblockTerminal } from './terminal-output.ts';
 
 /** `closed` means that the reader closed the pipe. */
 export type WriteFailure = { readonly closed: boolean; readonly reason: string };
@@ -97,9 +98,12 @@ function writeToStream(bytes: Buffer): Promise<WriteFailure | undefined> {
   });
 }
 
-/** Write errors are returned to the caller. An `error` event without a listener would crash the process. */
-export function ignoreStreamErrors(): void {
-  for (const stream of [process.stdout, process.stderr]) stream.on('error', () => {});
+export function prepareStreams(): void {
+  for (const stream of [process.stdout, process.stderr]) {
+    // Write errors are returned to the caller. An `error` event without a listener would crash the process.
+    stream.on('error', () => {});
+    unblockTerminal(stream);
+  }
 }
 
 /** A user can stay on one page of `less` for minutes. */

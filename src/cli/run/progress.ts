@@ -1,6 +1,12 @@
 import { clean } from '../../text/clean.ts';
 import { fitText } from '../../text/width.ts';
-import { formatBytes } from '../../util/format.ts';
+import { formatBytes, formatDuration } from '../../util/format.ts';
+import { formatDayTime } from '../../util/time.ts';
+import { isOutputFile } from '../process/standard-output.ts';
+import { isTerminalStalled } from '../process/terminal-output.ts';
+
+/** A line that is unchanged for this long gets a running time. */
+const stillSeconds = 2;
 
 /** A self-overwriting progress line on stderr. Does nothing unless stderr is a terminal. */
 export function openProgress() {
@@ -8,20 +14,43 @@ export function openProgress() {
   const isEnabled = stderr.isTTY && process.env.TERM !== 'dumb';
   // A terminal without a size reports 0 columns.
   const getWidth = () => Math.max(1, (stderr.columns || 80) - 1);
+  let current: { readonly text: string; readonly timer: NodeJS.Timeout } | undefined;
   let isVisible = false;
-  const show = (text: string) => {
-    if (!isEnabled) return;
+  const draw = (text: string) => {
+    if (!isEnabled || isTerminalStalled()) return;
     isVisible = true;
     stderr.write(`\r${fitText(clean(text), getWidth())}`);
   };
+  const show = (text: string) => {
+    if (!isEnabled || text === current?.text) return;
+    clearInterval(current?.timer);
+    const since = performance.now();
+    const addTime = () => {
+      const seconds = Math.round((performance.now() - since) / 1000);
+      if (seconds >= stillSeconds)
+        draw(`${fitText(clean(text), getWidth() - 8).trimEnd()} (${formatDuration(seconds)})`);
+    };
+    current = { text, timer: setInterval(addTime, 1000).unref() };
+    draw(text);
+  };
+  const clear = () => {
+    clearInterval(current?.timer);
+    current = undefined;
+    if (isVisible) stderr.write(`\r${' '.repeat(getWidth())}\r`);
+    isVisible = false;
+  };
   return {
     show,
+    /** For a state that can last, and therefore gets no running time. */
+    showState: draw,
     /** Like `show`, but prints a line if there is no terminal. */
     announce: (text: string) => (isEnabled ? show(text) : void stderr.write(`${clean(text)}\n`)),
     trackRead: (path: string) => (bytes: number) => show(`reading ${path}: ${formatBytes(bytes)} ...`),
-    clear: () => {
-      if (isVisible) stderr.write(`\r${' '.repeat(getWidth())}\r`);
-      isVisible = false;
+    trackRecording: (at: number) => show(`reading the recording: ${formatDayTime(at)} ...`),
+    clear,
+    /** Call this before each write to stdout, which can reach the same terminal through a pipe. */
+    makeRoom: () => {
+      if (isVisible && !isOutputFile()) clear();
     },
   };
 }

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { type OnRecordingProgress, readRecording } from '../../collector/recording/read-recording.ts';
 import { readSamples } from '../../collector/recording/read-samples.ts';
 import { NotRecordingError } from '../../collector/recording/recording-files.ts';
 import { createMonitor } from '../../model/monitor.ts';
@@ -18,11 +19,11 @@ const reportSchema = z.object({
 });
 
 /** Reads the file for --compare, which is a `keyspace` result as JSON or a recording. */
-export async function readKeyspaceBaseline(path: string): Promise<KeyspaceBaseline> {
+export async function readKeyspaceBaseline(path: string, onProgress?: OnRecordingProgress): Promise<KeyspaceBaseline> {
   const fromReport = await readReport(path);
   if (fromReport !== undefined) return fromReport;
   try {
-    return await readRecording(path);
+    return await readRecordedBaseline(path, onProgress);
   } catch (error) {
     if (!(error instanceof NotRecordingError)) throw new UsageError('--compare', errorMessage(error), advice);
     throw new UsageError('--compare', `${path} is neither a keyspace result nor a recording`, advice);
@@ -44,11 +45,14 @@ async function readReport(path: string): Promise<KeyspaceBaseline | undefined> {
   return baseline;
 }
 
-async function readRecording(path: string): Promise<KeyspaceBaseline> {
+async function readRecordedBaseline(
+  path: string,
+  onProgress: OnRecordingProgress | undefined,
+): Promise<KeyspaceBaseline> {
   const written = new Map<string, { puts: number; deletes: number }>();
   let last: ClusterSample | undefined;
   let seconds = 0;
-  for await (const sample of readSamples(path)) {
+  await readRecording(readSamples(path), { onProgress }, (sample) => {
     if (last === undefined || sample.members.some(({ metrics }) => metrics !== undefined)) last = sample;
     seconds += sample.writes?.seconds ?? 0;
     for (const { resource, puts, deletes } of sample.writes?.writers ?? []) {
@@ -57,7 +61,7 @@ async function readRecording(path: string): Promise<KeyspaceBaseline> {
       totals.deletes += deletes;
       dropLightestEntries(written, maxResources, (entry) => entry.puts + entry.deletes);
     }
-  }
+  });
   if (last === undefined) throw new UsageError('--compare', `${path} has no sample`, advice);
   const view = createMonitor({ windowSeconds: 60 }).push(last);
   const sizes = view.members.flatMap(({ readings }) => readings.dbSizeBytes.value ?? []);

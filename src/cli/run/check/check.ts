@@ -203,9 +203,8 @@ async function measureWindow({ flags, plan, settings }: CheckSetup, policy: Samp
 
 async function measureReplay(path: string, until: number | undefined, settings: MonitorOptions) {
   const progress = openProgress();
-  progress.show('reading the recording ...');
   const { measureRecording } = await import('../../../loop/measure-recording.ts');
-  return measureRecording(path, { ...settings, until }).finally(progress.clear);
+  return measureRecording(path, { ...settings, until, onProgress: progress.trackRecording }).finally(progress.clear);
 }
 
 async function printResult(context: CheckSetup, { view, samples, gaps = [] }: SampledView, report: Reporter) {

@@ -38,7 +38,7 @@ import { openProgress } from '../progress.ts';
 export type DiagnoseFlags = ConnectionFlags & {
   readonly output: 'text' | 'json';
   readonly failOn: FailOn;
-  readonly window: number;
+  readonly window?: number | undefined;
   readonly load: LoadSize;
   /** Seconds. */
   readonly duration?: number | undefined;
@@ -73,7 +73,11 @@ export async function runDiagnoseCommand(
     const chosen = requests.map((request) => resolveDiagnostic(request, { showValue: flags.showValue === true, file }));
     const progress = openProgress();
     progress.show('checking the cluster ...');
-    const observation = observeCluster(connection, { windowSeconds: flags.window, thresholds }, chosen);
+    // A log file says nothing about the current rates of a cluster that the user did not name.
+    const isClusterImplicit = logFiles !== undefined && !isExplicit;
+    const usesRates = chosen.some(({ id, usesRates }) => usesRates && !(id === 'logs' && isClusterImplicit));
+    const samples = usesRates || flags.window !== undefined ? 2 : 1;
+    const observation = observeCluster(connection, { windowSeconds: flags.window ?? 1, thresholds, samples }, chosen);
     const { view, problem, isEtcdAbsent } = await raceAbort(cancelled, observation).finally(progress.clear);
     if (problem !== undefined && chosen.every(({ needs }) => needs === 'members')) {
       printError(problem);
@@ -84,7 +88,7 @@ export async function runDiagnoseCommand(
     const input = {
       view,
       connection,
-      log: { files: logFiles, since: flags.since, isClusterImplicit: logFiles !== undefined && !isExplicit },
+      log: { files: logFiles, since: flags.since, isClusterImplicit },
       load: { size: flags.load, seconds: flags.duration },
       backups: flags.backups,
       backupThresholds: getBackupThresholds(thresholds),
@@ -159,7 +163,9 @@ async function resolveFileFlag(requests: readonly DiagnosticRequest[], path: str
 
 async function loadBaseline(file: string) {
   checkReadable({ value: file, from: '--compare' });
-  return (await import('../../../diagnostics/keyspace/read-baseline.ts')).readKeyspaceBaseline(file);
+  const { readKeyspaceBaseline } = await import('../../../diagnostics/keyspace/read-baseline.ts');
+  const { trackRecording, clear } = openProgress();
+  return readKeyspaceBaseline(file, trackRecording).finally(clear);
 }
 
 type Observation = {
@@ -171,7 +177,11 @@ type Observation = {
 /** Returns the current view, or the reason why no member was reachable. */
 async function observeCluster(
   connection: Connection,
-  { windowSeconds, thresholds }: Pick<MonitorOptions, 'windowSeconds' | 'thresholds'>,
+  {
+    windowSeconds,
+    thresholds,
+    samples,
+  }: Pick<MonitorOptions, 'windowSeconds' | 'thresholds'> & { readonly samples: number },
   chosen: readonly Diagnostic[],
 ): Promise<Observation> {
   if (chosen.every(({ needs }) => needs === 'nothing')) return {};
@@ -184,7 +194,7 @@ async function observeCluster(
   const options = {
     windowSeconds: confirmsDisk ? Math.max(windowSeconds, slowDiskWindowSeconds) : windowSeconds,
     thresholds,
-    samples: 2,
+    samples,
     timeoutMs: windowSeconds * 1000 + timeoutMs,
     extension: confirmsDisk ? confirmSlowDisk : undefined,
   };

@@ -25,8 +25,8 @@ export async function runInspectCommand(paths: readonly string[], flags: Inspect
     throw new UsageError('--wal-dir', 'it applies to a single data directory', 'pass one path');
   for (const path of [...paths, flags.walDir]) if (path !== undefined) checkExists(path);
   const isVerbose = flags.verbose === true;
-  const { trackRead, clear } = openProgress();
-  const inputs = await readInputs(paths, { walDir: flags.walDir, trackRead }).finally(clear);
+  const { trackRead, trackRecording, clear } = openProgress();
+  const inputs = await readInputs(paths, { walDir: flags.walDir, trackRead, trackRecording }).finally(clear);
   const { parts, ranked, comparison, unread, skipped } = await collectParts(inputs, paths, isVerbose);
   const report = { ...decideFilesVerdict(ranked, unread.length), unread, skipped };
   if (flags.output === 'json') await print(formatCombinedJson(report, parts, comparison, Date.now()));

@@ -2,6 +2,7 @@ import { statSync } from 'node:fs';
 import { basename } from 'node:path';
 import { hasBoltPages } from '../../../collector/etcd-files/bolt/meta.ts';
 import { isWalFile } from '../../../collector/etcd-files/wal-file.ts';
+import type { OnRecordingProgress } from '../../../collector/recording/read-recording.ts';
 import { inspectPath } from '../../../inspect/inspect.ts';
 import { listFolder } from '../../../inspect/list-folder.ts';
 import { listUnverifiedData } from '../../../inspect/model/archive.ts';
@@ -25,14 +26,21 @@ export type OpenedPath = {
 
 export type Inputs = { readonly opened: readonly OpenedPath[]; readonly texts: TextReaders };
 
-type ReadOptions = { readonly walDir: string | undefined; readonly trackRead: (path: string) => OnProgress };
+type ReadOptions = {
+  readonly walDir: string | undefined;
+  readonly trackRead: (path: string) => OnProgress;
+  readonly trackRecording: OnRecordingProgress;
+};
 
 /** Limits the memory for the summaries of a large backup folder. */
 const maxDataPaths = 100;
 
 /** Reads every file once, because a pipe cannot be read again, and passes it to the readers that apply. */
-export async function readInputs(paths: readonly string[], { walDir, trackRead }: ReadOptions): Promise<Inputs> {
-  const texts = createTextReaders(paths);
+export async function readInputs(
+  paths: readonly string[],
+  { walDir, trackRead, trackRecording }: ReadOptions,
+): Promise<Inputs> {
+  const texts = createTextReaders(paths, trackRecording);
   const opened: OpenedPath[] = [];
   const open = async (path: string, isNamed: boolean) => {
     const result = await openPath(path, isNamed, texts, { walDir, onProgress: trackRead(path) });

@@ -1,3 +1,4 @@
+import { type OnRecordingProgress, readRecording } from '../../../collector/recording/read-recording.ts';
 import type { ReportPart } from '../../../inspect/report/combined-report.ts';
 import type { Level } from '../../../model/core/severity.ts';
 import { createMonitor, screenOptions } from '../../../model/monitor.ts';
@@ -11,7 +12,6 @@ import type { ClusterView } from '../../../model/view/view.ts';
 import { buildCheckReport } from '../../../report/check-json.ts';
 import { formatBriefReport } from '../../../report/check-text.ts';
 import { wrapStep } from '../../../report/text-layout.ts';
-import { createGarbageCollection } from '../../../system/garbage-collection.ts';
 import { standardInput } from '../../../system/input/open-file.ts';
 import { errorMessage } from '../../../text/errors.ts';
 import { quoteShellArg } from '../../../util/strings.ts';
@@ -30,18 +30,17 @@ export async function assessRecording(
   samples: AsyncIterable<ClusterSample>,
   name: string,
   path: string,
+  onProgress: OnRecordingProgress,
 ): Promise<RecordingResult> {
   // `inspect` reads no config file.
   const monitor = createMonitor({ ...screenOptions, ignoredReasons: readIgnoredReasons({}, process.env, undefined) });
-  const collectGarbage = createGarbageCollection();
   let lastCritical: Alert | undefined;
   let error: string | undefined;
   try {
-    for await (const sample of samples) {
+    await readRecording(samples, { onProgress }, (sample) => {
       const { alerts } = monitor.push(sample);
       lastCritical = alerts.find((alert) => alert.severity === 'critical' && !alert.clearedAt) ?? lastCritical;
-      collectGarbage();
-    }
+    });
   } catch (cause) {
     error = errorMessage(cause);
   }

@@ -1,4 +1,5 @@
 import { basename } from 'node:path';
+import type { OnRecordingProgress } from '../../../collector/recording/read-recording.ts';
 import { bundleFiles, bundleReports } from '../../../inspect/model/bundle-layout.ts';
 import {
   addEmptyFile,
@@ -67,7 +68,7 @@ const etcdLogName =
 const documentKinds: ReadonlySet<string> = new Set(['journal', 'utf-32', 'rtf', 'pdf']);
 
 /** Each reader is loaded when its first file arrives, so that verifying a snapshot loads none. */
-export function createTextReaders(paths: readonly string[]): TextReaders {
+export function createTextReaders(paths: readonly string[], trackRecording: OnRecordingProgress): TextReaders {
   const scan = createBundleScan();
   const files = new Map<string, SeenFile>();
   const diskPaths = new Map<string, string>();
@@ -89,7 +90,7 @@ export function createTextReaders(paths: readonly string[]): TextReaders {
     if (!origin.isNamed) partNumbers.getOrInsertComputed(own.run, () => new Set()).add(own.number);
     // The last part of a rotated recording has its end.
     if (own.number < (earlier?.number ?? 0)) return;
-    const { part, error } = await readRecording(file, origin, addUnread);
+    const { part, error } = await readRecording(file, origin, addUnread, trackRecording);
     if (part !== undefined) recordings.set(own.run, { part, number: own.number });
     if (error !== undefined) addUnread(error);
   };
@@ -185,14 +186,19 @@ function identifyOwnFile({ name, head }: InputFile): OwnFile | undefined {
   return { kind: 'recording', run: readNumber('run') ?? name, number: Number(readNumber('part') ?? 1) };
 }
 
-async function readRecording(file: InputFile, { path, isNamed }: FileOrigin, onGap: (text: string) => void) {
+async function readRecording(
+  file: InputFile,
+  { path, isNamed }: FileOrigin,
+  onGap: (text: string) => void,
+  onProgress: OnRecordingProgress,
+) {
   const { assessRecording, readFileSamples, readSamples } = await import('./recording-part.ts');
   // A regular file can have rotated parts next to it.
   const samples =
     isNamed && file.mtimeMs !== undefined
       ? readSamples(path, undefined, onGap)
       : readFileSamples(file, undefined, onGap);
-  return assessRecording(samples, file.name, path);
+  return assessRecording(samples, file.name, path, onProgress);
 }
 
 /** Returns the report, or the reason why it is unreadable. */

@@ -113,12 +113,21 @@ async function printBuckets(source: string, flags: KeysFlags): Promise<number> {
   return await printList({ ...list, pages: listBucketEntries(database.bolt, bucket), getNotes }, format, flags);
 }
 
+/** A short list shows no progress, which could mix with the output of the next command in a pipe. */
+const quietMs = 1000;
+
+function showCount({ show }: ReturnType<typeof openProgress>, count: number): void {
+  if (!process.stdout.isTTY && performance.now() > quietMs) show(`listed: ${formatInteger(count)} ...`);
+}
+
 /** Streams a list until stdout closes, and returns the exit code. Notes go to stderr. */
 async function printList<Row>(list: PagedList<Row>, format: ListFormat<Row>, range: ListRange): Promise<number> {
   const { limit = Number.POSITIVE_INFINITY } = range;
+  const progress = openProgress();
   let head = format.head;
   /** Delays the header, so that nothing is printed if reading the list reveals a usage error. */
   const write = async (text: PrintableText): Promise<boolean> => {
+    progress.makeRoom();
     const hasReader = (await print(head)) && (await print(text));
     head = clean('');
     return hasReader;
@@ -135,6 +144,7 @@ async function printList<Row>(list: PagedList<Row>, format: ListFormat<Row>, ran
         if (!(await write(format.formatRows(rows, count)))) return 0;
         count += rows.length;
         lastName = list.getName(lastRow);
+        showCount(progress, count);
       }
       hasMore = rows.length < page.length;
       if (hasMore) break;
@@ -142,6 +152,8 @@ async function printList<Row>(list: PagedList<Row>, format: ListFormat<Row>, ran
   } catch (error) {
     if (error instanceof UsageError) throw error;
     failure = errorMessage(error);
+  } finally {
+    progress.clear();
   }
   const after = hasMore || failure !== undefined ? lastName : undefined;
   const problem = failure ?? list.problem();

@@ -36,7 +36,7 @@ export async function runRecordCommand(file: string, flags: RecordFlags): Promis
   session.subscribe(() => {
     const samples = monitor.newest + 1;
     problem = session.problem();
-    progress.show(`${file}: ${samples} samples, ${recording.current()?.bytes ?? 0} bytes; Ctrl-C stops`);
+    progress.showState(`${file}: ${samples} samples, ${recording.current()?.bytes ?? 0} bytes; Ctrl-C stops`);
     if (samples === flags.count || recording.current() === undefined) session.stop();
   });
   const timer = flags.duration === undefined ? undefined : setTimeout(session.stop, flags.duration * 1000);

@@ -1,5 +1,6 @@
 import { statSync } from 'node:fs';
-import { readSamples } from '../../../collector/recording/read-samples.ts';
+import { readRecording } from '../../../collector/recording/read-recording.ts';
+import { readSamples, readSampleTimes } from '../../../collector/recording/read-samples.ts';
 import { tryOr } from '../../../system/try-or.ts';
 import { toUsageError, UsageError } from '../../../text/errors.ts';
 import { dayMs, hourMs, resolveTimeOfDay } from '../../../util/time.ts';
@@ -22,10 +23,10 @@ export async function readRecordingTime(path: string, sample: 'first' | 'last', 
     );
   let time: number | undefined;
   try {
-    for await (const { at } of readSamples(path)) {
-      time = at;
-      if (sample === 'first') break;
-    }
+    time =
+      sample === 'first'
+        ? (await readRecording(readSamples(path), { until: Number.NEGATIVE_INFINITY }, () => {})).nextAt
+        : (await readSampleTimes((skip) => readSamples(path, skip))).at(-1);
   } catch (error) {
     throw toUsageError(error);
   }

@@ -1,12 +1,11 @@
 import { basename } from 'node:path';
-import { type OnRecordingGap, readSamples } from '../../../collector/recording/read-samples.ts';
+import { readRecording } from '../../../collector/recording/read-recording.ts';
+import { readSamples } from '../../../collector/recording/read-samples.ts';
 import { createMonitor, screenOptions } from '../../../model/monitor.ts';
-import type { ClusterSample } from '../../../model/sample/sample.ts';
 import { createPeriod } from '../../../model/timeline/period/period.ts';
 import { type PeriodFormat, renderPeriodReport } from '../../../report/period/period-report.ts';
-import { createGarbageCollection } from '../../../system/garbage-collection.ts';
 import { toUsageError, UsageError } from '../../../text/errors.ts';
-import { dayMs, formatDayTime, formatIsoTime, resolveTimeOfDay } from '../../../util/time.ts';
+import { dayMs, formatIsoTime, resolveTimeOfDay } from '../../../util/time.ts';
 import { readConfigFile } from '../../options/config-file.ts';
 import type { TimeOrClock } from '../../options/parsers.ts';
 import { readIgnoredReasons } from '../../options/read-settings.ts';
@@ -35,18 +34,15 @@ export async function runReportCommand(path: string, flags: ReportFlags): Promis
   const ignoredReasons = readIgnoredReasons({}, process.env, config);
   const monitor = createMonitor({ ...screenOptions, thresholds, ignoredReasons, memberSamples });
   const builder = createPeriod(from);
-  const collectGarbage = createGarbageCollection();
-  let nextAt: number | undefined;
   const gaps: string[] = [];
-  for await (const sample of readWithProgress(path, (text) => gaps.push(text))) {
-    if (sample.at > to) {
-      nextAt = sample.at;
-      break;
-    }
+  const progress = openProgress();
+  const samples = readSamples(path, undefined, (text) => gaps.push(text));
+  const { nextAt } = await readRecording(samples, { until: to, onProgress: progress.trackRecording }, (sample) => {
     monitor.push(sample);
     builder.add(monitor);
-    collectGarbage();
-  }
+  })
+    .catch((error: unknown) => Promise.reject(toUsageError(error)))
+    .finally(progress.clear);
   const period = builder.result();
   if (period === undefined) throw noSampleError(path, monitor.latest?.at, nextAt);
   await print(renderPeriodReport(period, flags.output, basename(path)));
@@ -64,22 +60,6 @@ async function resolveRange(path: string, flags: ReportFlags): Promise<{ readonl
     return findTimeInRecording(path, time.msOfDay, flag);
   };
   return { from: await resolve(from, '--from'), to: await resolve(to, '--to') };
-}
-
-async function* readWithProgress(path: string, onGap: OnRecordingGap): AsyncGenerator<ClusterSample> {
-  const progress = openProgress();
-  let count = 0;
-  try {
-    for await (const sample of readSamples(path, undefined, onGap)) {
-      if (count % 100 === 0) progress.show(`reading the recording: ${formatDayTime(sample.at)} ...`);
-      count += 1;
-      yield sample;
-    }
-  } catch (error) {
-    throw toUsageError(error);
-  } finally {
-    progress.clear();
-  }
 }
 
 /** `lastAt` and `nextAt` are the times of the samples before and after the requested period. */

@@ -7,14 +7,12 @@ import {
   type GlyphChoice,
   type RulesOption,
 } from '../../../model/core/option-values.ts';
-import type { Monitor } from '../../../model/monitor.ts';
 import { createMonitor, type MonitorOptions, screenOptions } from '../../../model/monitor.ts';
 import { assessCluster } from '../../../model/summary/verdict.ts';
 import type { ClusterView, MemberView } from '../../../model/view/view.ts';
 import type { SavedViewSettings } from '../../../model/view/view-options.ts';
 import type { FormatId } from '../../../report/format-id.ts';
 import { batchFormatters, formatColoredStatus } from '../../../report/formats.ts';
-import type { ViewFormatter } from '../../../report/report-options.ts';
 import { waitAtMost } from '../../../system/deadline.ts';
 import { preloadExecutable } from '../../../system/guarded-fs/load-program.ts';
 import { canReadTwice } from '../../../system/regular-file.ts';
@@ -27,10 +25,12 @@ import type { ConnectionPlan } from '../../options/connection-plan.ts';
 import { autoDiagnose, createConnector, readConnection } from '../../options/read-connection.ts';
 import { readIgnoredReasons } from '../../options/read-settings.ts';
 import type { ConnectionFlags } from '../../options/shared-flags.ts';
-import { print, printError } from '../../process/standard-output.ts';
+import { printError } from '../../process/standard-output.ts';
+import { isTerminalStalled } from '../../process/terminal-output.ts';
 import { shouldUseColor } from '../color.ts';
 import { createQuickFeed } from '../quick-feed.ts';
 import type { RecordingSwitch } from '../recording/recording-switch.ts';
+import { runBatch } from './batch.ts';
 import type { Player } from './player.ts';
 import type { ReportFile } from './report-file.ts';
 import { createScreenHost } from './screen-host.ts';
@@ -122,6 +122,7 @@ async function runMonitor(flags: TopFlags, report?: ReportFile): Promise<number>
       monitor,
       format,
       count,
+      isReplay: replay !== undefined,
       from: flags.at,
       // A status bar that reads a stream of lines should not start empty.
       fromFirstSample: quick || (replay === undefined && isLine && count === undefined),
@@ -261,6 +262,7 @@ async function showScreen(
     readsKeys: terminal.readsKeys,
     queriesBackground: terminal.queriesBackground,
     alternateScreen: flags.altScreen,
+    isStalled: isTerminalStalled,
     signal: closing.signal,
     state: restoreView(view),
   });
@@ -285,45 +287,3 @@ export function createStatusLineTest(): (view: ClusterView) => boolean {
 const needsMoreWrites = ({ readings: { walFsyncP99: disk } }: MemberView): boolean =>
   disk.level === 'unknown' &&
   (disk.value !== undefined || disk.unknown?.reason === 'no-observations' || disk.unknown?.reason === 'collecting');
-
-type BatchOptions = {
-  readonly session: Session;
-  readonly monitor: Monitor;
-  readonly format: ViewFormatter;
-  /** Blocks to print; undefined prints until the source ends. */
-  readonly count: number | undefined;
-  /** Samples before this time (ms since the epoch) are processed but not printed. */
-  readonly from?: number | undefined;
-  /** Whether to print the first sample, which has no rates. */
-  readonly fromFirstSample: boolean;
-  /** Whether a view has enough data to print. By default, every view does. */
-  readonly isReady?: ((view: ClusterView) => boolean) | undefined;
-};
-
-/** Prints a block per sample; returns the exit code. */
-async function runBatch(options: BatchOptions): Promise<number> {
-  const { session, monitor, format, count, from = 0, isReady = () => true } = options;
-  const first = options.fromFirstSample ? 0 : 1;
-  let blocks = 0;
-  let lastProblem: string | undefined;
-  let newest = -1;
-  const printBlock = async () => {
-    const view = monitor.latest;
-    if (view === undefined || blocks === count) return;
-    blocks += 1;
-    const hasReader = await print(format(view, { failOn: 'critical' }, blocks === 1));
-    if (!hasReader || blocks === count) session.stop();
-  };
-  session.subscribe(async () => {
-    const problem = session.problem();
-    if (problem !== undefined && problem !== lastProblem) printError(problem);
-    lastProblem = problem;
-    if (monitor.newest === newest) return;
-    newest = monitor.newest;
-    const view = monitor.latest;
-    if (view !== undefined && newest >= first && view.at >= from && isReady(view)) await printBlock();
-  });
-  await session.run();
-  if (blocks === 0) await printBlock();
-  return assessCluster(monitor.latest).exitCode;
-}
