@@ -1,4 +1,5 @@
 import { type AlertDelay, getAlertDelay, markPending } from './alerts/alert-delay.ts';
+import { createAlertHistory } from './alerts/alert-history.ts';
 import { createAlertTracker } from './alerts/alerts.ts';
 import { deriveEvents, toClockStepEvent } from './alerts/event-log.ts';
 import { assessFindings } from './causes/assess-findings.ts';
@@ -13,7 +14,6 @@ import { defaultWindowSeconds } from './core/option-values.ts';
 import { createHistory } from './history/history.ts';
 import type { Moment } from './history/moment.ts';
 import { shiftSampleClock, shiftTimes } from './history/store/elapsed-time.ts';
-import { SampleStore, type StoredSample } from './history/store/sample-store.ts';
 import { createValueChanges } from './history/store/value-changes.ts';
 import { type ClusterLatency, createLatencyTracker } from './metrics/latency/tracker.ts';
 import { createLevelsLookup, getLevelOverrides, type Thresholds } from './metrics/thresholds.ts';
@@ -24,7 +24,7 @@ import type { ClusterSample } from './sample/sample.ts';
 import { createTimelineBuilder } from './timeline/timeline.ts';
 import type { Cause } from './view/cause.ts';
 import { deriveFacts } from './view/facts.ts';
-import type { Alert, EventEntry } from './view/finding.ts';
+import type { EventEntry } from './view/finding.ts';
 import type { TimelineEntry } from './view/timeline-entry.ts';
 import type { ClusterView } from './view/view.ts';
 
@@ -96,13 +96,7 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
   const computeTrend = createTrends(thresholds?.customMetrics);
   // A rule set applies its own `for` delay.
   const alerts = createAlertTracker(rules === undefined ? options.alertDelay : 'none');
-  /** The alerts at each sample. */
-  const alertLists = createChangeLog<StoredSample<readonly Alert[]>>();
-  const alertStore = new SampleStore<readonly Alert[]>();
-  const alertsAt = (number: number): readonly Alert[] => {
-    const stored = alertLists.at(number)?.value;
-    return stored === undefined ? [] : alertStore.read(stored);
-  };
+  const alertHistory = createAlertHistory();
   const pendingKeys = createListLog<string>();
   const endedCauses = createListLog<Cause>();
   const updateTimeline = createTimelineBuilder();
@@ -123,9 +117,9 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
     const latency = latencies.at(number)?.value;
     const facts = { ...deriveFacts(moment, windowSeconds, { getLevels, thresholds, latency }), ignoredReasons };
     const commands = createCommands(options.distribution, options.connection, facts);
-    const currentAlerts = alertsAt(number);
+    const currentAlerts = alertHistory.at(number);
     // Checks get the previous sample's alerts, because this sample's alerts depend on their findings.
-    const previousAlerts = alertsAt(number - 1);
+    const previousAlerts = alertHistory.at(number - 1);
     const localId = options.getLocalId?.();
     const checksContext = { moment, getLevels, alerts: previousAlerts, commands, localId };
     const { findings, unmeasured } = ruleResults.at(number)?.value ?? evaluateChecks(facts, checksContext, thresholds);
@@ -169,14 +163,13 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
 
   /** The history has moved to a new wall clock, so everything that was derived from it follows. */
   function shiftClock(ms: number): void {
-    const shiftAll = <T extends Alert | Cause | EventEntry>(items: readonly T[]) =>
-      items.map((item) => shiftTimes(item, ms));
+    const shiftAll = <T extends Cause | EventEntry>(items: readonly T[]) => items.map((item) => shiftTimes(item, ms));
     // Successive timelines share most of their entries.
     const shifted = new Map<TimelineEntry, TimelineEntry>();
     const shiftEntry = (entry: TimelineEntry) =>
       shifted.getOrInsertComputed(entry, () => ({ ...shiftTimes(entry, ms), events: shiftAll(entry.events) }));
     alerts.shiftClock(ms);
-    alertLists.rewrite((stored) => alertStore.add(shiftAll(alertStore.read(stored))));
+    alertHistory.shiftClock(ms);
     endedCauses.rewrite(shiftAll);
     timelines.rewrite((timeline) => timeline.map(shiftEntry));
     events = events.map(({ number, entry }) => ({ number, entry: shiftTimes(entry, ms) }));
@@ -198,8 +191,7 @@ export function createMonitor(options: MonitorOptions): Monitor & Appendable {
       const changes = alerts.update(derived, derived.findings, moment.mono, (finding, defaultWait) =>
         getAlertDelay(finding, derived, defaultWait),
       );
-      if (alerts.list !== alertsAt(number - 1)) alertLists.record(moment, alertStore.add(alerts.list));
-      alertLists.evictBefore(history.oldest);
+      alertHistory.record(moment, alerts.list);
       const entries = deriveEvents(moment, previous, changes, derived.causes);
       if (stepMs !== 0 && latest) entries.unshift(toClockStepEvent(moment.at, stepMs));
       if (entries.length > 0) {

@@ -4,14 +4,24 @@
  */
 export function memoizeRecent<Key, Value>(compute: (key: Key) => Value, maxSize = 2): (key: Key) => Value {
   const cache = new Map<Key, Value>();
+  let last: { readonly key: Key; readonly value: Value } | undefined;
   return (key) => {
+    if (last !== undefined && last.key === key) return last.value;
     const cached = cache.get(key);
     if (cached !== undefined || cache.has(key)) return cached as Value;
     const value = compute(key);
-    cache.set(key, value);
-    const [oldest] = cache.size > maxSize ? cache.keys() : [];
-    if (oldest !== undefined) cache.delete(oldest);
+    last = { key, value };
+    if (maxSize > 1) dropOldestEntries(cache.set(key, value), maxSize);
     return value;
+  };
+}
+
+/** Defers `compute` until its result is needed. */
+export function memoizeOnce<Value>(compute: () => Value): () => Value {
+  let result: { readonly value: Value } | undefined;
+  return () => {
+    result ??= { value: compute() };
+    return result.value;
   };
 }
 

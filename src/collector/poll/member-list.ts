@@ -105,9 +105,12 @@ export async function identifyEndpoints(endpoints: readonly string[], query: Que
   if (endpoints.length > 0) await compareSameIdEndpoints(query);
 }
 
-/** Takes the member list from the first of `sources` that responds for this cluster. */
-export async function refreshMemberList(sources: readonly EtcdClient[], { cluster, deadlineAt }: Query): Promise<void> {
-  if (sources.length === 0) return;
+/** Takes the member list from the first of `sources` that responds for this cluster. Returns whether one did. */
+export async function refreshMemberList(
+  sources: readonly EtcdClient[],
+  { cluster, deadlineAt }: Query,
+): Promise<boolean> {
+  if (sources.length === 0) return false;
   const request = async (source: EtcdClient, deadlineMs: number) => {
     const { from, members } = await source.memberList(deadlineMs);
     if (from.clusterId === cluster.clusterId()) return { from, members };
@@ -117,6 +120,7 @@ export async function refreshMemberList(sources: readonly EtcdClient[], { cluste
   // If no source responds, the old list stays.
   const list = await sendToAny(sources, request, deadlineAt).catch(() => undefined);
   if (list !== undefined) cluster.recordMemberList(list.from.clusterId, list.members);
+  return list !== undefined;
 }
 
 /** Records the member at the endpoint and its member list. Returns whether it responded. */

@@ -25,6 +25,7 @@ import { createHealthAlarms } from './health-alarms.ts';
 import { createIntervalTimer } from './interval-timer.ts';
 import { createKnownCluster } from './known-cluster.ts';
 import { findCluster, identifyEndpoints, refreshMemberList } from './member-list.ts';
+import { createMemberListSchedule } from './member-list-schedule.ts';
 import { createMemberPolls } from './member-polls.ts';
 import { createMemberReads, type VoterClient } from './member-reads.ts';
 import { createMetricsOnlyReader } from './metrics-source.ts';
@@ -172,11 +173,13 @@ async function pollKnownCluster(context: PollContext, round: Round): Promise<voi
     metricsUrls.identify(deadlineAt, false),
     identifyEndpoints(cluster.listUnidentified(), round.query),
   ]);
-  await Promise.all([
-    waitAtMost(identified, getRemainingMs(shortDeadlineAt)),
-    refreshMemberList(rankMemberListSources(context), round.query),
-    polls.poll(round.deadlines, round.samples),
-  ]);
+  const poll = () => polls.poll(round.deadlines, round.samples).then(() => [...round.samples.values()]);
+  const refresh = () =>
+    refreshMemberList(rankMemberListSources(context), {
+      ...round.query,
+      deadlineAt: performance.now() + round.timeoutMs,
+    });
+  await Promise.all([waitAtMost(identified, getRemainingMs(shortDeadlineAt)), context.pollWithList(poll, refresh)]);
   await pollNewMembers(context, round);
 }
 
@@ -351,6 +354,7 @@ function createContext(
     metricsUrls,
     cluster,
     polls,
+    pollWithList: createMemberListSchedule(),
     privatePorts,
     witnesses: createWitnessTracker(),
     tunnels: kubernetes && createTunnelMetrics(kubernetes, options.tunnelWaitMs ?? 0),

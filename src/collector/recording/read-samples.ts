@@ -1,6 +1,8 @@
+import * as z from 'zod';
 import type { MetricSet, PageShape } from '../../model/sample/metric-set.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
 import type { InputFile } from '../../system/input/input-files.ts';
+import { memoizeOnce } from '../../util/collections.ts';
 import { plural } from '../../util/format.ts';
 import { tryParseJson } from '../../util/json.ts';
 import { dayMs } from '../../util/time.ts';
@@ -128,9 +130,14 @@ function parseHeader(name: string, { number, value }: RecordedLine): RecordingHe
   throw new NotRecordingError(`${location}: not an etcdoc recording: ${otherFileAdvice}`);
 }
 
+/** The compiled schema is twice as fast, which repays the compilation after this many lines. */
+const linesBeforeCompiling = 50;
+const getCompiledSchema = memoizeOnce(() => z.compile(bodyLineSchema));
+
 /** Returns a stateful parser for the lines after a header. It returns undefined for headers and shapes. */
 function createLineParser(name: string, first: RecordingHeader): (line: RecordedLine) => ClusterSample | undefined {
   let header = first;
+  let count = 0;
   const shapes = new Map<number, PageShape>();
   const migrate = createV1Migration((id) => shapes.get(Number(id)));
   const toMetricSet = (id: number, values: Float64Array): MetricSet => {
@@ -150,7 +157,9 @@ function createLineParser(name: string, first: RecordingHeader): (line: Recorded
       return undefined;
     }
     if (header.etcdoc !== recordingFormat) migrate(Object(value).sample);
-    const { data: body, error } = bodyLineSchema.safeParse(value);
+    const { data: body, error } = (++count > linesBeforeCompiling ? getCompiledSchema() : bodyLineSchema).safeParse(
+      value,
+    );
     if (body === undefined) throw new Error(`${formatSchemaError(error)}: ${damagedLineAdvice}`);
     if ('keys' in body) {
       shapes.set(body.shape, internPageShape(body.keys));

@@ -49,25 +49,23 @@ export function assessFindings(
   { thresholds, hasRuleSet, earlierCauses }: AssessOptions,
 ): Pick<ClusterView, 'findings' | 'causes'> {
   const { at } = context.view;
-  const evaluate = (disturbances: readonly Disturbance[]) => {
+  const assessAll = (disturbances: readonly Disturbance[]): readonly Finding[] => {
     const assess = (finding: Finding) => labelCustomThreshold(inhibit(finding, context, disturbances), thresholds);
-    const findings = hasRuleSet
+    return hasRuleSet
       ? context.findings
       : sortBySeverity([...context.findings.map(assess), ...retainFindings(context)]);
-    return {
-      findings,
-      found: evaluateCauses({
-        ...context,
-        earlierCauses,
-        findings: findings.filter((one) => !one.afterEffectOf && !one.isUsual),
-      }),
-    };
+  };
+  const explain = (findings: readonly Finding[]) => {
+    const unexpected = findings.filter((one) => !one.afterEffectOf && !one.isUsual);
+    return { findings, found: evaluateCauses({ ...context, earlierCauses, findings: unexpected }) };
   };
   // Only the first pass shows which causes have ended. Their after-effects must not suggest new ones.
-  const current = evaluate([]);
+  const current = explain(assessAll([]));
   const ended = listEndedCauses(earlierCauses, at, current.found);
   const disturbances = ended.flatMap((cause) => toDisturbance(cause, current.findings));
-  const { findings, found } = disturbances.length === 0 ? current : evaluate(disturbances);
+  const reassessed = disturbances.length === 0 ? current.findings : assessAll(disturbances);
+  const hasChanged = reassessed.some(({ text }, index) => text !== current.findings[index]?.text);
+  const { findings, found } = hasChanged ? explain(reassessed) : current;
   for (const cause of ended) found.push(...toList(retainCause(cause, listUnexplained(findings, found), at)));
   const causes = hasRuleSet ? found.map((cause) => ({ ...cause, severity: getWorstSeverity(cause.explains) })) : found;
   const unexplained = listUnexplained(findings, causes);
@@ -127,9 +125,9 @@ function retainFindings({ view, findings, alerts }: CauseContext): readonly Find
 function evaluateCauses(base: CauseContext): Cause[] {
   const evidence = listLocalEvidence(base);
   const context = { ...base, explained: evidence.flatMap(({ symptoms = [] }) => symptoms) };
-  const found = causeDefinitions.flatMap((definition) =>
-    toList(definition.find(context)).map((cause) => ({ definition, cause })),
-  );
+  const found: { definition: CauseDefinition; cause: PossibleCause }[] = [];
+  for (const definition of causeDefinitions)
+    for (const cause of toList(definition.find(context))) found.push({ definition, cause });
   const candidates = applyLocalEvidence(context, evidence, found).map(({ definition, cause: proposed }) => {
     const cause = addSeriesClause(context, proposed);
     const consequences = findConsequences(context, cause);

@@ -104,6 +104,8 @@ export const causeDefinitions: readonly CauseDefinition[] = [
   earlierStall,
 ];
 
+const definitionsById = new Map(causeDefinitions.map((definition) => [definition.id, definition]));
+
 export function findCause(alert: Pick<Alert, 'check' | 'subject'>, active: readonly Cause[]): Cause | undefined {
   const matches = ({ check, subject }: Finding) => check === alert.check && subject === alert.subject;
   return active.find(({ explains }) => explains.some(matches));
@@ -131,4 +133,4 @@ export function formatCauseTitle(cause: Cause): string {
 }
 
 export const findCauseDefinition = ({ cause }: Pick<Cause, 'cause'>): CauseDefinition | undefined =>
-  causeDefinitions.find(({ id }) => id === cause);
+  definitionsById.get(cause);

@@ -1,6 +1,7 @@
-import type { LabelFilter, MetricSet } from '../sample/metric-set.ts';
+import { memoizeRecent } from '../../util/collections.ts';
+import type { LabelFilter, MetricSet, PageShape } from '../sample/metric-set.ts';
 import type { OwnReads } from '../sample/sample.ts';
-import { findKeyIndex, getHistogramIndex, selectSeries } from '../sample/series-index.ts';
+import { getHistogramIndex, mapSeries, selectSeries } from '../sample/series-index.ts';
 
 /** Two metrics pages of one member, and whether its process restarted in between. */
 export type PagePair = {
@@ -53,14 +54,14 @@ export function computeBucketIncrease(pair: PagePair, family: string, where?: La
 
 /** Returns undefined if a bucket fell. The whole histogram was then reset, even if other buckets are higher. */
 function countObservations(pair: PagePair, buckets: readonly Int32Array[], restarted: boolean): number[] | undefined {
-  const { values } = pair.to;
+  const [{ values }, before] = [pair.to, restarted ? undefined : alignValues(pair)];
   const counts: number[] = [];
   let below = 0;
   for (const bucket of buckets) {
     let cumulative = 0;
     for (let position = 0; position < bucket.length; position += 1) {
       const index = bucket[position] ?? 0;
-      const increase = (values[index] ?? 0) - (restarted ? 0 : (getPreviousValue(pair, index) ?? 0));
+      const increase = (values[index] ?? 0) - (before?.[index] ?? 0);
       if (increase < 0 && !restarted) return undefined;
       if (increase > 0) cumulative += increase;
     }
@@ -74,8 +75,11 @@ function hasSameBounds(pair: PagePair, bounds: readonly number[], family: string
   if (pair.from.shape === pair.to.shape) return true;
   const before = getHistogramIndex(pair.from.shape, family, where);
   if (before === undefined) return isLabeled(pair.to, family);
-  return before.bounds.length === bounds.length && before.bounds.every((bound, position) => bound === bounds[position]);
+  return areBoundsEqual(before.bounds, bounds);
 }
+
+export const areBoundsEqual = (a: readonly number[], b: readonly number[]): boolean =>
+  a === b || (a.length === b.length && a.every((bound, index) => bound === b[index]));
 
 /** A labeled histogram, such as the peer RTT, appears only with its first observation. Others are always present. */
 function isLabeled({ shape }: MetricSet, family: string): boolean {
@@ -86,15 +90,24 @@ function computeSeriesIncrease(pair: PagePair, index: number): number | undefine
   const current = pair.to.values[index];
   if (current === undefined || Number.isNaN(current)) return undefined;
   if (pair.restarted) return Math.max(0, current);
-  const before = getPreviousValue(pair, index);
-  if (before === undefined) return Math.max(0, current);
+  const before = alignValues(pair)[index] ?? 0;
   if (Number.isNaN(before)) return undefined;
   return current < before ? Math.max(0, current) : current - before;
 }
 
-/** Callers treat an absent series as 0, because etcd's labeled counters appear with their first increment. */
-function getPreviousValue(pair: PagePair, index: number): number | undefined {
-  if (pair.from.shape === pair.to.shape) return pair.from.values[index];
-  const position = findKeyIndex(pair.from.shape, pair.to.shape.keys[index] ?? '');
-  return position === undefined ? undefined : pair.from.values[position];
+/** Returns the earlier values in the order of the later page. */
+const alignValues = ({ from, to }: PagePair): Float64Array =>
+  from.shape === to.shape
+    ? from.values
+    : getAlignedValues(from).getOrInsertComputed(to.shape, () => reorder(from, to.shape));
+
+/** Each poll compares a few pages of each member. */
+const getAlignedValues = memoizeRecent<MetricSet, Map<PageShape, Float64Array>>(() => new Map(), 64);
+
+/** An absent series is 0, because etcd's labeled counters appear with their first increment. */
+function reorder({ shape, values }: MetricSet, to: PageShape): Float64Array {
+  const positions = mapSeries(shape, to);
+  const aligned = new Float64Array(positions.length);
+  for (let index = 0; index < positions.length; index += 1) aligned[index] = values[positions[index] ?? -1] ?? 0;
+  return aligned;
 }

@@ -55,7 +55,7 @@ const listBlockStarts = memoizeRecent((moment: Moment): readonly Moment[] => {
 function measureRate(moment: Moment, counter: Counter): RateOverTime | undefined {
   const blockSeconds = getBlockSeconds(moment);
   const blocks: Block[] = [];
-  const pauses = moment.changes('writes').filter(({ value }) => value !== 'ok');
+  const pauses = moment.changes('writes').flatMap(({ value, sampleNumber }) => (value === 'ok' ? [] : sampleNumber));
   const recovery = moment.changes('anyResponded').at(-1);
   // A restore may have raised the revision while all members were down.
   if (recovery?.previousAt !== undefined && recovery.sampleNumber > moment.since(blockSeconds).sampleNumber)
@@ -67,7 +67,8 @@ function measureRate(moment: Moment, counter: Counter): RateOverTime | undefined
     const [from, to] = [earlier.sampleNumber, later.sampleNumber];
     const rate = computeRate(counts.at(from), counts.at(to), later.secondsSince(earlier));
     if (rate === undefined) break;
-    const hasPause = pauses.some(({ sampleNumber }) => sampleNumber > from && sampleNumber < to);
+    while ((pauses.at(-1) ?? Number.NEGATIVE_INFINITY) >= to) pauses.pop();
+    const hasPause = (pauses.at(-1) ?? from) > from;
     blocks.push({ rate, isWritable: !hasPause && writable.at(from) === 1 && writable.at(to) === 1 });
     later = earlier;
   }

@@ -63,11 +63,12 @@ export function assessDrains(
   return listDrains(facts).map((drain) => (drain.answer === 'after' ? addLeaderMove(drain, facts, commands) : drain));
 }
 
-/** `assessDrains` without a distribution. Cached, because the headline and the header need it on every frame. */
-export const listDrains = memoizeRecent(
-  (facts: Facts): readonly DrainAssessment[] => facts.members.map((member) => assessDrain(facts, member)),
-  1,
-);
+/** `assessDrains` without a distribution. */
+export const listDrains = (facts: Facts): readonly DrainAssessment[] =>
+  facts.members.map((member) => getDrain(facts, member));
+
+/** The headline and the header need the same answers on every frame. */
+const getDrainCache = memoizeRecent<Facts, Map<string, DrainAssessment>>(() => new Map(), 1);
 
 export function assessDrain(facts: Facts, member: MemberView, commands?: Commands): DrainAssessment {
   const { id: memberId, label, role, sample } = member;
@@ -120,7 +121,9 @@ function addLeaderMove(drain: DrainAssessment, facts: Facts, commands: Commands)
 
 /** The answer of `listDrains` for one member. */
 export const getDrain = (facts: Facts, member: MemberView): DrainAssessment =>
-  listDrains(facts).find(({ memberId }) => memberId === member.id) ?? assessDrain(facts, member);
+  getDrainCache(facts).getOrInsertComputed(member.id, () =>
+    assessDrain(facts, facts.members.find(({ id }) => id === member.id) ?? member),
+  );
 
 /** Only the worst reason against the next start counts, because the others tend to follow from it. */
 function listBlockers(conditions: readonly CheckedCondition[], label: string): readonly Refusal[] {

@@ -1,7 +1,7 @@
 import { measureApplyLag } from '../history/apply-lag.ts';
 import { getClockOffsetMs } from '../history/episodes/process-start.ts';
 import { measureStall } from '../history/member-history.ts';
-import type { Moment } from '../history/moment.ts';
+import type { ColumnDefinition, Moment } from '../history/moment.ts';
 import { measureRevisionRate } from '../history/rate-over-time.ts';
 import { confirmReadDelay, measureReadDelay, slowReadSeconds } from '../history/read-delay.ts';
 import type { HostCounter, HostGauge, HostSample } from '../sample/host-sample.ts';
@@ -216,10 +216,17 @@ const maxHostLookbackSeconds = 300;
 /** Returns the earliest host sample in the window since which neither the host nor etcd has restarted. */
 function findFirstHostSample(now: HostSample, context: MetricContext): HostSample | undefined {
   const { moment, member, windowSeconds = 0 } = context;
-  const isEarlier = (past: Moment): boolean => {
-    const host = past.member(member.id)?.host;
-    return host !== undefined && host.upSeconds < now.upSeconds && host.etcdStartSeconds === now.etcdStartSeconds;
-  };
+  const starts = moment.column(etcdStartColumn, member.id);
+  const isSameRun = ({ sampleNumber }: Moment) => starts.at(sampleNumber) === (now.etcdStartSeconds ?? notRunning);
+  const isEarlier = (past: Moment) =>
+    isSameRun(past) && (past.member(member.id)?.host?.upSeconds ?? Infinity) < now.upSeconds;
   const inWindow = moment.findFirst(isEarlier, windowSeconds + moment.sample.intervalSeconds / 2);
   return (inWindow ?? moment.findLast(isEarlier, maxHostLookbackSeconds))?.member(member.id)?.host;
 }
+
+const notRunning = -1;
+
+const etcdStartColumn: ColumnDefinition = (moment, id) => {
+  const host = moment.member(id)?.host;
+  return host && (host.etcdStartSeconds ?? notRunning);
+};

@@ -158,7 +158,10 @@ export function isRoundTripOutdated(moment: Moment, from: string, to: string): b
 
 const listRecentSilentPairs = memoizeRecent((moment: Moment): readonly SilentPair[] => {
   const counts = moment.column(silentPairsColumn);
-  return moment.past(outdatedSeconds).flatMap((past) => (counts.at(past.sampleNumber) ? findSilentPairs(past) : []));
+  const pairs: SilentPair[] = [];
+  for (let number = moment.since(outdatedSeconds).sampleNumber; number <= moment.sampleNumber; number += 1)
+    if (counts.at(number)) pairs.push(...findSilentPairs(moment.earlier(number) ?? moment));
+  return pairs;
 });
 
 const silentPairsColumn: ColumnDefinition = (moment) => findSilentPairs(moment).length;

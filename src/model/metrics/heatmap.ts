@@ -33,10 +33,16 @@ export function fitHeatmapRows(
   return Array.from({ length: count }, (_, row) => ({ low: row === 0 ? 0 : getHigh(row - 1), high: getHigh(row) }));
 }
 
-const sumCounts = (histograms: Histograms, bounds: readonly number[]): number[] =>
-  bounds.map((high, index) =>
-    sum(histograms.map((one) => (one ? countInRow(one, { low: bounds[index - 1] ?? 0, high }) : 0))),
-  );
+function sumCounts(histograms: Histograms, bounds: readonly number[]): number[] {
+  const totals = bounds.map(() => 0);
+  for (const { bounds: own = [], counts = [] } of histograms.filter((one) => one !== undefined))
+    for (let index = 0, row = 0; index < own.length; index += 1) {
+      // Members can have different buckets, so each goes into the row that contains its upper bound.
+      while ((bounds[row] ?? Number.NaN) < (own[index] ?? 0)) row += 1;
+      if (row < totals.length) totals[row] = (totals[row] ?? 0) + (counts[index] ?? 0);
+    }
+  return totals;
+}
 
 function findBottom(counts: readonly number[]): number {
   let rest = minBottomShare * sum(counts);
@@ -46,8 +52,12 @@ function findBottom(counts: readonly number[]): number {
   });
 }
 
-const countInRow = ({ bounds, counts }: BucketIncrease, { low, high }: HeatmapRow): number =>
-  bounds.reduce((total, bound, index) => (bound > low && bound <= high ? total + (counts[index] ?? 0) : total), 0);
+function countInRow({ bounds, counts }: BucketIncrease, { low, high }: HeatmapRow): number {
+  let total = 0;
+  for (let index = 0; (bounds[index] ?? Number.NaN) <= high; index += 1)
+    if ((bounds[index] ?? 0) > low) total += counts[index] ?? 0;
+  return total;
+}
 
 /** The share of a column's operations above which each shade begins. Even a single operation has a shade. */
 export const shadeShares: readonly number[] = [0, 0.02, 0.15, 0.4, 0.7];
@@ -56,7 +66,8 @@ export const shadeShares: readonly number[] = [0, 0.02, 0.15, 0.4, 0.7];
 export function pickShade(histogram: BucketIncrease | undefined, row: HeatmapRow): number {
   const count = histogram ? countInRow(histogram, row) : 0;
   if (histogram === undefined || count === 0) return -1;
-  return shadeShares.findLastIndex((share) => count > share * sum(histogram.counts));
+  const total = sum(histogram.counts);
+  return shadeShares.findLastIndex((share) => count > share * total);
 }
 
 /** The upper bound in at most three characters: "512" (ms), "2s", ">8s". */

@@ -1,5 +1,5 @@
 import { sum } from '../../util/math.ts';
-import type { BucketIncrease } from '../history/increase.ts';
+import { areBoundsEqual, type BucketIncrease } from '../history/increase.ts';
 
 /** `bucket` is the range (low, high] that contains the value. `high` is Infinity beyond the last finite bound. */
 export type Quantile = {
@@ -28,11 +28,14 @@ export function computeQuantile({ bounds, counts }: BucketIncrease, q: number): 
 }
 
 /** Counts the observations that are certainly above `bound`, which excludes the bucket that contains it. */
-export const countAbove = ({ bounds, counts }: BucketIncrease, bound: number): number =>
-  counts.reduce((above, count, i) => ((i === 0 ? 0 : (bounds[i - 1] ?? 0)) >= bound ? above + count : above), 0);
+export function countAbove({ bounds, counts }: BucketIncrease, bound: number): number {
+  let above = 0;
+  for (let i = 0; i < counts.length; i += 1) if ((i === 0 ? 0 : (bounds[i - 1] ?? 0)) >= bound) above += counts[i] ?? 0;
+  return above;
+}
 
 /** Returns undefined if the bucket bounds differ. */
 export function addBuckets(a: BucketIncrease, b: BucketIncrease): BucketIncrease | undefined {
-  if (a.bounds.length !== b.bounds.length || a.bounds.some((bound, i) => bound !== b.bounds[i])) return undefined;
+  if (!areBoundsEqual(a.bounds, b.bounds)) return undefined;
   return { bounds: a.bounds, counts: a.counts.map((count, i) => count + (b.counts[i] ?? 0)) };
 }

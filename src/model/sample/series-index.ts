@@ -52,6 +52,12 @@ export function sumSeries(set: MetricSet, family: string, where?: LabelFilter): 
   return sum;
 }
 
+/** Returns the position in `from` of each series of `to`, or -1. */
+export function mapSeries(from: PageShape, to: PageShape): Int32Array {
+  const known = positions.getOrInsertComputed(to, () => new WeakMap());
+  return known.getOrInsertComputed(from, () => Int32Array.from(to.keys, (key) => findKeyIndex(from, key) ?? -1));
+}
+
 export function findKeyIndex(shape: PageShape, key: string): number | undefined {
   return keys.getOrInsertComputed(shape, () => new Map(shape.keys.map((name, index) => [name, index]))).get(key);
 }
@@ -66,11 +72,12 @@ type Cache<T> = WeakMap<readonly SeriesKey[], Map<string, T>>;
 const selections: Cache<readonly SeriesKey[]> = new WeakMap();
 const histograms: Cache<HistogramIndex | undefined> = new WeakMap();
 const keys = new WeakMap<PageShape, Map<string, number>>();
+const positions = new WeakMap<PageShape, WeakMap<PageShape, Int32Array>>();
 const filterKeys = new WeakMap<LabelFilter, string>();
 
 function getCached<T>(cache: Cache<T>, series: readonly SeriesKey[], key: string, compute: () => T): T {
-  const byFilter = cache.getOrInsertComputed(series, () => new Map<string, T>());
-  return byFilter.getOrInsertComputed(key, compute);
+  const byFilter = cache.get(series) ?? cache.getOrInsert(series, new Map<string, T>());
+  return byFilter.get(key) ?? byFilter.getOrInsertComputed(key, compute);
 }
 
 const toFilterKey = (where: LabelFilter | undefined): string =>

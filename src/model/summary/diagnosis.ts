@@ -10,7 +10,7 @@ import { trimPeriod } from '../core/message.ts';
 import type { Step } from '../core/step.ts';
 import { timings } from '../core/timings.ts';
 import { isMaintenanceOpen } from '../history/node-maintenance.ts';
-import { listDrains, sortWorstFirst } from '../maintenance/can-drain.ts';
+import { type DrainAssessment, getDrain, sortWorstFirst } from '../maintenance/can-drain.ts';
 import { summarizeEndedMaintenance } from '../maintenance/progress.ts';
 import { type MaintenanceSignal, signals } from '../maintenance/signal.ts';
 import { deriveEndSignal, deriveMaintenanceStage } from '../maintenance/stage.ts';
@@ -245,12 +245,12 @@ function describeLimit(view: ClusterView): string | undefined {
   if (unknown.length > 0)
     return `Disk latency${unknown.length === members.length ? '' : ` of ${formatMembers(unknown)}`} is unknown`;
   if (quorum.canLose === 0) return 'No fault tolerance';
-  const drains = sortWorstFirst(listDrains(view)).filter(({ memberId }) =>
-    members.some((member) => member.id === memberId && isVoter(member)),
-  );
+  const voters = members.filter(isVoter);
   // The lock does not reduce the fault tolerance, and the line below the headline names its holder.
-  const refusals = drains.map(({ blockers }) => blockers.find(({ id, answer }) => answer === 'no' && id !== 'lock'));
-  const refusal = refusals.includes(undefined) ? undefined : refusals[0];
+  const findRefusal = ({ blockers }: DrainAssessment) =>
+    blockers.find(({ id, answer }) => answer === 'no' && id !== 'lock');
+  if (!voters.every((member) => findRefusal(getDrain(view, member)))) return undefined;
+  const [refusal] = sortWorstFirst(voters.map((member) => getDrain(view, member))).map(findRefusal);
   return refusal && `Not safe to take one down: ${refusal.brief ?? refusal.reason}`;
 }
 

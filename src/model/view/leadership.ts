@@ -1,7 +1,7 @@
 import { memoizeRecent } from '../../util/collections.ts';
 import { hourMs } from '../../util/time.ts';
-import { getSecondsSinceRestart, isDowntime, listEpisodes } from '../history/episodes/episodes.ts';
-import type { Moment } from '../history/moment.ts';
+import { type Episode, getSecondsSinceRestart, isDowntime, listEpisodes } from '../history/episodes/episodes.ts';
+import type { ColumnDefinition, Moment } from '../history/moment.ts';
 import { type ElectionKind, findStableSince, leaderChangeFamily } from '../history/past/elections.ts';
 import { getPast } from '../history/past/past.ts';
 import type { ValueChange } from '../history/store/value-changes.ts';
@@ -43,7 +43,17 @@ export function deriveLeadership(moment: Moment): Leadership {
 }
 
 /** The elections after the first observed leader, oldest first. Includes re-elections of the same leader. */
-export function listLeaderChanges(changes: readonly ValueChange<ReportedLeader>[]): LeaderChange[] {
+export function listLeaderChanges(changes: readonly ValueChange<ReportedLeader>[]): readonly LeaderChange[] {
+  const newest = changes.at(-1);
+  if (lastListed.newest !== newest || lastListed.length !== changes.length)
+    lastListed = { newest, length: changes.length, elections: findElections(changes) };
+  return lastListed.elections;
+}
+
+/** Each sample needs the list several times, and it rarely changes. */
+let lastListed = { newest: undefined as unknown, length: 0, elections: [] as readonly LeaderChange[] };
+
+function findElections(changes: readonly ValueChange<ReportedLeader>[]): readonly LeaderChange[] {
   const leaders = listKnownLeaders(changes);
   return leaders.slice(1).flatMap((to, index) => {
     const from = leaders[index];
@@ -60,19 +70,21 @@ const downtimeMarginMs = 60_000;
 /** Whether a leader change was caused by downtime of the former leader or by a loss of quorum. */
 function followsDowntime(moment: Moment, { from, to }: LeaderChange): boolean {
   const before = moment.earlier(to.sampleNumber - 1);
-  const voters = before && countVoters(before.sample);
-  if (voters && voters.responded + voters.polled.filter(lacksAddress).length < voters.needed) return true;
+  if (before && moment.column(minorityColumn).at(before.sampleNumber)) return true;
   const outages = before ? [] : (getPast(moment)?.outages ?? []);
   if (outages.some((one) => one.reason === 'quorum-lost' && one.from <= to.at && one.to >= to.at)) return true;
   // If the former leader is unknown, it can have been any member.
   const ids = from.value.id === '' ? moment.sample.members.map(({ id }) => id) : [from.value.id];
-  return ids
-    .flatMap((id) => listEpisodes(moment, id))
-    .filter(isDowntime)
-    .some(
-      ({ start, end = moment }) => start.mono <= to.mono + downtimeMarginMs && end.mono >= to.mono - downtimeMarginMs,
-    );
+  const isNear = ({ start, end = moment }: Episode) =>
+    start.mono <= to.mono + downtimeMarginMs && end.mono >= to.mono - downtimeMarginMs;
+  return ids.some((id) => listEpisodes(moment, id).findLast((episode) => isNear(episode) && isDowntime(episode)));
 }
+
+/** Whether too few voters responded for a quorum. */
+const minorityColumn: ColumnDefinition = ({ sample }) => {
+  const { responded, polled, needed } = countVoters(sample);
+  return Number(responded + polled.filter(lacksAddress).length < needed);
+};
 
 function listKnownLeaders(changes: readonly ValueChange<ReportedLeader>[]): KnownLeader[] {
   return changes.filter((change): change is KnownLeader => change.value.state === 'leader');

@@ -1,8 +1,8 @@
-import { memoizeRecent } from '../../util/collections.ts';
+import { memoizeOnce, memoizeRecent } from '../../util/collections.ts';
 import { formatBytes, formatPerSecond, formatRatio } from '../../util/format.ts';
 import { sumBy } from '../../util/math.ts';
 import { defaultWindowSeconds } from '../core/option-values.ts';
-import type { Moment } from '../history/moment.ts';
+import type { ColumnDefinition, Moment } from '../history/moment.ts';
 import { getPageSpanBetween, sumIncrease } from '../history/page-span.ts';
 import { getPast } from '../history/past/past.ts';
 import { hasResponded } from '../sample/access.ts';
@@ -47,7 +47,8 @@ function measureWrites(moment: Moment, seconds: number): WritesView | undefined 
   // A sample covers the writes before it, so exclude the one that is exactly `seconds` old.
   const moments = moment.past(seconds - 0.001);
   const samples = moments.map((past) => past.sample);
-  const counted = samples.slice(moments.findLastIndex(isCatchingUp) + 1);
+  const catchingUp = moment.column(catchingUpColumn);
+  const counted = samples.slice(moments.findLastIndex(({ sampleNumber }) => catchingUp.at(sampleNumber)) + 1);
   // A period from before the first sample counts if most of it is in the window.
   const periods = moments[0]?.sampleNumber === 0 ? (getPast(moment)?.facts.wal?.writers ?? []) : [];
   const read = periods.filter((period) => (moment.at - period.at) / 1000 + period.seconds / 2 <= seconds);
@@ -92,6 +93,8 @@ function isCatchingUp({ sample, previous }: Moment): boolean {
   return (sample.writes?.index ?? from) - from > 2 * newEntries;
 }
 
+const catchingUpColumn: ColumnDefinition = (moment) => Number(isCatchingUp(moment));
+
 export const writeEstimateNote = 'estimated from a sample of the writes';
 
 /** A larger lag is no longer a normal delay: the member is probably partitioned from the leader. */
@@ -127,12 +130,12 @@ type WriterRow = Totals & {
   readonly sample: WriterSample;
   owner: string | undefined;
   readonly namespaces: Map<string, Totals>;
-  readonly keys: Map<string, Totals>;
+  readonly samples: WriterSample[];
+  knownKeyWrites: number;
   nowPerSecond: number;
   /** The highest object count in any one sample, and the count in the sample being added. */
   objects: number;
   sampleObjects: number;
-  knownKeyWrites: number;
 };
 
 const createTotals = (): Totals => ({ writes: 0, deletes: 0, bytes: 0 });
@@ -162,10 +165,10 @@ export function sumWrites(samples: readonly WritesSample[]): Omit<WritesView, 'm
       if (sample === last) row.nowPerSecond += (writer.puts + writer.deletes) / Math.max(1e-3, last.seconds);
     }
   }
-  const estimate = samples.some(({ isEstimate }) => isEstimate) && ({ isEstimate: true, exact: false } as const);
+  const isEstimate = samples.some((sample) => sample.isEstimate);
   const writers = [...rows.values()]
     .sort((a, b) => weighWrites(b.writes, b.bytes) - weighWrites(a.writes, a.bytes))
-    .map((row) => ({ ...toWriterView(row, seconds, total.writes), ...estimate }));
+    .map((row) => toWriterView(row, seconds, total.writes, isEstimate));
   return { seconds, writers, others: toRates(others, seconds), total: toRates(total, seconds) };
 }
 
@@ -176,28 +179,28 @@ function getOrAddRow(rows: Map<string, WriterRow>, writer: WriterSample): Writer
     owner: writer.owner,
     ...createTotals(),
     namespaces: new Map(),
-    keys: new Map(),
+    samples: [],
+    knownKeyWrites: 0,
     nowPerSecond: 0,
     objects: 0,
     sampleObjects: 0,
-    knownKeyWrites: 0,
   }));
 }
 
 function addDetails(row: WriterRow, writer: WriterSample) {
-  const { namespaces, keys } = row;
+  const { namespaces } = row;
   const { namespace } = writer;
   row.owner = findCommonOwner(row.owner, writer.owner);
   row.sampleObjects += writer.objects;
   row.objects = Math.max(row.objects, row.sampleObjects);
+  row.samples.push(writer);
   row.knownKeyWrites += sumBy(writer.keys, ({ writes }) => writes);
   if (namespace !== undefined) addWrites(namespaces.getOrInsertComputed(namespace, createTotals), writer);
-  for (const { key, writes, bytes } of writer.keys)
-    addWrites(keys.getOrInsertComputed(key, createTotals), { puts: writes, deletes: 0, bytes });
 }
 
-function toWriterView(row: WriterRow, seconds: number, totalWrites: number): WriterView {
-  const { sample, owner, namespaces, keys, nowPerSecond, objects, knownKeyWrites, ...count } = row;
+function toWriterView(row: WriterRow, seconds: number, totalWrites: number, isEstimate: boolean): WriterView {
+  const { sample, owner, namespaces, samples, nowPerSecond, objects, knownKeyWrites, ...count } = row;
+  const listKeys = memoizeOnce(() => sumKeys(samples, seconds));
   const names = sortByWrites(namespaces).map(([name]) => name);
   const listed = names.slice(0, maxListed.namespaces);
   return {
@@ -210,14 +213,25 @@ function toWriterView(row: WriterRow, seconds: number, totalWrites: number): Wri
     share: totalWrites === 0 ? 0 : count.writes / totalWrites,
     nowPerSecond,
     objects,
-    exact: knownKeyWrites === count.writes,
-    keys: sortByWrites(keys)
-      .slice(0, maxListed.keys)
-      .map(([key, keyCount]): KeyRates => {
-        const { writesPerSecond, bytesPerSecond } = toRates(keyCount, seconds);
-        return { key, writesPerSecond, bytesPerSecond };
-      }),
+    exact: !isEstimate && knownKeyWrites === count.writes,
+    // Few outputs show the keys.
+    get keys() {
+      return listKeys();
+    },
+    ...(isEstimate && { isEstimate }),
   };
+}
+
+function sumKeys(samples: readonly WriterSample[], seconds: number): readonly KeyRates[] {
+  const totals = new Map<string, Totals>();
+  for (const { key, writes, bytes } of samples.flatMap(({ keys }) => keys))
+    addWrites(totals.getOrInsertComputed(key, createTotals), { puts: writes, deletes: 0, bytes });
+  return sortByWrites(totals)
+    .slice(0, maxListed.keys)
+    .map(([key, count]): KeyRates => {
+      const { writesPerSecond, bytesPerSecond } = toRates(count, seconds);
+      return { key, writesPerSecond, bytesPerSecond };
+    });
 }
 
 const sortByWrites = (counts: ReadonlyMap<string, Totals>) =>

@@ -30,7 +30,12 @@ export const bindUnary =
     request: MessageInitShape<Input>,
   ) =>
   async (connection: Http2Connection, { headers, signal }: GrpcCallOptions): Promise<MessageShape<Output>> =>
-    (await createTransport(connection, maxUnaryBytes).unary(method, signal, undefined, headers, request)).message;
+    (await getUnaryTransport(connection).unary(method, signal, undefined, headers, request)).message;
+
+const unaryTransports = new WeakMap<Http2Connection, Transport>();
+
+const getUnaryTransport = (connection: Http2Connection): Transport =>
+  unaryTransports.getOrInsertComputed(connection, () => createTransport(connection, maxUnaryBytes));
 
 /** Sends one request. Nothing is read while the caller handles a response, which applies backpressure. */
 export async function* streamGrpc<Input extends DescMessage, Output extends DescMessage>(

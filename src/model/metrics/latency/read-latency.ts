@@ -1,3 +1,4 @@
+import { memoizeOnce } from '../../../util/collections.ts';
 import { formatValue } from '../../../util/format.ts';
 import { defaultWindowSeconds } from '../../core/option-values.ts';
 import type { Reading } from '../../core/reading.ts';
@@ -68,9 +69,16 @@ function readNormalDisk(entry: MetricEntry, context: MetricContext, judgment: La
   const period = lastSlowPeriod ? limitWindow(context, lastSlowPeriod.toMono, context.windowSeconds) : context;
   const reading = withLevel(evaluateQuery(entry.query, period), entry.levels);
   if (reading.value === undefined) return reading;
-  const steady = readSteadyDisk(entry, context, judgment);
-  if (reading.level === 'ok') return { ...reading, steady };
-  return { ...reading, level: state === 'normal' && standing ? 'ok' : 'unknown', usual, steady };
+  const readSteady = memoizeOnce(() => readSteadyDisk(entry, context, judgment));
+  const judged: Reading =
+    reading.level === 'ok' ? reading : { ...reading, level: state === 'normal' && standing ? 'ok' : 'unknown', usual };
+  return {
+    ...judged,
+    // This reads old samples, and a view that is not displayed rarely needs it.
+    get steady() {
+      return readSteady();
+    },
+  };
 }
 
 /** A quiet cluster has so few fsyncs in a minute that their p99 is nearly the slowest one. */

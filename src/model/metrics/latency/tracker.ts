@@ -1,6 +1,7 @@
 import { dropOldestEntries } from '../../../util/collections.ts';
 import { timings } from '../../core/timings.ts';
 import { getProcessAge } from '../../history/episodes/process-start.ts';
+import { areBoundsEqual } from '../../history/increase.ts';
 import type { Moment } from '../../history/moment.ts';
 import { type PageSpan, sumIncrease } from '../../history/page-span.ts';
 import { followsSlowScrapes, followsStarvation } from '../../history/stalls.ts';
@@ -123,17 +124,13 @@ function updateSeries(
   readSinceStart: () => Tally | undefined,
 ): void {
   const series = tracked.series.get(metric);
-  if (series && (!interval || hasSameBounds(interval, series.usual))) {
+  if (series && (!interval || areBoundsEqual(interval.bounds, series.usual.bounds))) {
     if (interval) series.add(interval);
     return;
   }
   const sinceStart = readSinceStart();
   if (sinceStart) tracked.series.set(metric, new LatencySeries(sinceStart));
 }
-
-const hasSameBounds = ({ bounds }: Tally, other: Tally): boolean =>
-  bounds === other.bounds ||
-  (bounds.length === other.bounds.length && bounds.every((bound, index) => bound === other.bounds[index]));
 
 function readTally(metric: MetricId, span: PageSpan, member: MemberSample, moment: Moment): Tally | undefined {
   const context = { moment, member, pageSpan: () => span };

@@ -102,7 +102,7 @@ const healthRules: readonly HealthRule[] = [
   { label: 'SLOW', level: 'warning', matches: isSlow },
   { label: 'LAG', level: 'warning', matches: isAnyBreached('raftIndexLag', 'applyBacklog') },
   { label: 'WARN', level: 'warning', matches: (facts) => facts.isApiReachable && hasIssue(facts, 'api-unreachable') },
-  { label: 'WARN', level: 'warning', matches: (facts) => listLevels(facts).some(isBreached) },
+  { label: 'WARN', level: 'warning', matches: (facts) => hasLevel(facts, isBreached) },
   { label: 'UNKNOWN', level: 'unknown', matches: ({ member }) => isStatusDenied(member) },
   {
     label: 'UNKNOWN',
@@ -128,7 +128,7 @@ export function deriveHealth(facts: HealthFacts): Pick<MemberView, 'health' | 'l
   const rule = healthRules.find(({ matches }) => matches(facts));
   const problem = rule?.text?.(member, facts) ?? describeMissingAccess(member);
   if (!rule) return { health: 'ok', level: 'ok', problem };
-  const isCritical = listLevels(facts).includes('critical');
+  const isCritical = hasLevel(facts, (level) => level === 'critical');
   return { health: rule.label, level: isCritical ? 'critical' : rule.level, problem };
 }
 
@@ -171,8 +171,11 @@ function isAnyBreached(...metrics: readonly MetricId[]) {
   return (facts: HealthFacts) => metrics.some((metric) => isBreached(getLevel(facts, metric)));
 }
 
-const listLevels = (facts: HealthFacts): readonly Level[] =>
-  (Object.keys(facts.readings) as AnyMetricId[]).map((metric) => getLevel(facts, metric));
+function hasLevel(facts: HealthFacts, matches: (level: Level) => boolean): boolean {
+  // Nearly all readings are fine, and then their names are not needed.
+  if (!Object.values(facts.readings).some(({ level }) => matches(level))) return false;
+  return (Object.keys(facts.readings) as AnyMetricId[]).some((metric) => matches(getLevel(facts, metric)));
+}
 
 function getLevel(facts: HealthFacts, metric: AnyMetricId): Level {
   const { level } = getReading(facts, metric);
