@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Plugin } from 'esbuild';
 import { sleep } from '../../lab/wait.ts';
 import { buildExecutable, getHostArchitecture } from '../build/executable.ts';
-import { kubernetesRecording } from './long-recording.ts';
+import { kubernetesRecording } from './inputs/long-recording.ts';
 import type { Measurement } from './measurement.ts';
 import { openProbe } from './probe.ts';
 

@@ -5,6 +5,7 @@ import { sleep } from '../../lab/wait.ts';
 import { formatInteger } from '../../src/util/format.ts';
 import { keepDataInMemory } from '../shared/data-in-memory.ts';
 import { step } from '../shared/steps.ts';
+import { fillKeys } from './inputs/keys.ts';
 import { measureRun } from './measure-run.ts';
 import { type Measurement, pickQuantile } from './measurement.ts';
 import { readCpuMs } from './probe.ts';
@@ -19,7 +20,7 @@ export async function* benchKeys(): AsyncGenerator<Measurement> {
     try {
       const [member] = cluster.members;
       if (member === undefined) throw new Error('the cluster has no member');
-      await step(`  ${formatInteger(count)} keys`, () => fill(member, count));
+      await step(`  ${formatInteger(count)} keys`, () => fillKeys(member, count, value));
       yield* measureListings(member, count);
     } finally {
       await cluster.stop();
@@ -42,16 +43,6 @@ async function* measureListings(member: LabMember, count: number): AsyncGenerato
   await terminate(member);
   yield* await list('names, of a file', '--file', member.dataDir);
   yield* await list('by total, of a file', '--file', member.dataDir, '--sort', 'total');
-}
-
-/** Writes objects of three resources in 200 namespaces, with Kubernetes-style generated names. */
-async function fill({ api }: LabMember, count: number): Promise<void> {
-  const buildKey = (index: number) => {
-    const name = `web-5d9c7b6f4-${(Math.imul(index + 1, 0x9e3779b1) >>> 0).toString(36)}`;
-    return `/registry/${['events', 'pods', 'configmaps'][index % 3]}/team-${index % 200}/${name}`;
-  };
-  for (let from = 0; from < count; from += 125)
-    await api.putAll(Array.from({ length: 125 }, (_, index) => [buildKey(from + index), value]));
 }
 
 /** Adds etcd's CPU usage, and the latency of a client that writes every 10 ms, to the results of `work`. */

@@ -1,4 +1,4 @@
-import { appendFileSync, readdirSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { startKubernetesLoad } from '../../lab/clients/kubernetes-load.ts';
 import { startCluster } from '../../lab/cluster/cluster.ts';
@@ -6,6 +6,7 @@ import { eventually, sleep } from '../../lab/wait.ts';
 import { step } from '../shared/steps.ts';
 import { baseline, prepareExecutables } from './baseline.ts';
 import { buildTopFlags, createScratchDirectory } from './bench-lab.ts';
+import { fillLog } from './inputs/log.ts';
 import { type Measurement, pickQuantile, toRatio } from './measurement.ts';
 import { openProbe } from './probe.ts';
 
@@ -35,7 +36,7 @@ export async function* benchLookBack(): AsyncGenerator<Measurement> {
     await step('  filling the WAL', () => eventually(isFull, { label: 'four WAL files', timeoutMs: 600_000 }));
     // Both programs then read the same files, of which the newest is nearly empty.
     await load.stop();
-    await step('  filling the log', async () => fillLog(log));
+    await step('  filling the log', async () => fillLog(log, logBytes));
     for (let run = 0; run < runs; run += 1)
       for (const name of ['current', 'old'] as const)
         results[name].push(await openTop(files[name], buildTopFlags(cluster), name === 'current'));
@@ -67,16 +68,5 @@ async function openTop(program: string, flags: readonly string[], looksBack: boo
     return { frameMs, sampleMs, pastMs, cpuMs: probe.cpuMs(), peak: probe.memory().peak };
   } finally {
     await probe.close();
-  }
-}
-
-function fillLog(path: string): void {
-  const [end, chunks] = [Date.now(), 900];
-  for (let second = 0; second < chunks; second += 1) {
-    const ts = new Date(end - (chunks - second) * 1000).toISOString();
-    const request = 'key:"/registry/pods/" range_end:"/registry/pods0" limit:500';
-    const fields = { level: 'info', ts, caller: 'traceutil/trace.go:171', msg: 'trace[1234567890] range', request };
-    const line = `${JSON.stringify({ ...fields, duration: '104.5ms', start: ts, end: ts, step_count: 2 })}\n`;
-    appendFileSync(path, line.repeat(Math.ceil(logBytes / chunks / line.length)));
   }
 }

@@ -1,6 +1,7 @@
 import { printStatus } from '../shared/steps.ts';
 import { openBenchLab, type Section } from './bench-lab.ts';
 import { benchBytes } from './bytes.ts';
+import { benchCommands } from './commands/commands.ts';
 import { benchCpu } from './cpu.ts';
 import { benchDefrag } from './defrag.ts';
 import { benchDrain } from './drain.ts';
@@ -12,7 +13,7 @@ import { benchKeys } from './keys.ts';
 import { benchLookBack } from './look-back.ts';
 import { type Measurement, renderMeasurements } from './measurement.ts';
 import { benchMembers } from './members.ts';
-import { benchMemory, benchMemoryHour } from './memory.ts';
+import { benchMemory, benchMemoryFaults, benchMemoryHour } from './memory.ts';
 import { benchNodes } from './nodes.ts';
 import { benchParse } from './parse.ts';
 import { benchQuick } from './quick.ts';
@@ -38,6 +39,8 @@ const sections: Readonly<Record<string, Section>> = {
   members: benchMembers,
   memory: benchMemory,
   'memory-hour': benchMemoryHour,
+  'memory-faults': benchMemoryFaults,
+  commands: benchCommands,
   replay: benchReplay,
   seek: benchSeek,
   ink: benchInk,
@@ -50,7 +53,7 @@ const sections: Readonly<Record<string, Section>> = {
   entries: benchEntries,
 };
 /** These sections run only when they are named. */
-const optional = ['memory-hour'];
+const optional = ['memory-hour', 'memory-faults', 'commands'];
 const requested = process.argv.slice(2);
 const selected = requested.length > 0 ? requested : Object.keys(sections).filter((name) => !optional.includes(name));
 const unknown = selected.filter((name) => !(name in sections));

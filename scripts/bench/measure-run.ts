@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { step } from '../shared/steps.ts';
 import type { Measurement } from './measurement.ts';
-import { readRss } from './probe.ts';
+import { readChildrenCpuMs, readRss } from './probe.ts';
 import { executable } from './program.ts';
 
 /** Returns the time and peak RSS of one run. Throws unless it succeeds and prints `expectedLines` lines. */
@@ -20,9 +20,9 @@ export async function measureRun(
   ];
 }
 
-/** Runs a program until it exits. `lines` counts its output, and `peak` is its peak RSS in MB. */
+/** Runs a program until it exits. `lines` counts its output, `peak` is its peak RSS in MB, and `cpuSeconds` has steps of 10 ms. */
 export async function runToExit(file: string, args: readonly string[]) {
-  const start = performance.now();
+  const [start, cpuBefore] = [performance.now(), readChildrenCpuMs()];
   const child = spawn(file, args, { stdio: ['ignore', 'pipe', 'ignore'], env: { HOME: '/nonexistent' } });
   let [lines, peak] = [0, Number.NaN];
   child.stdout.on('data', (bytes: Buffer) => {
@@ -31,8 +31,14 @@ export async function runToExit(file: string, args: readonly string[]) {
   const timer = setInterval(() => {
     // A process that has just exited reports no memory.
     if (child.exitCode === null && child.pid !== undefined) peak = readRss(child.pid).peak || peak;
-  }, 20);
+  }, 10);
   child.once('exit', () => clearInterval(timer));
   const [code] = (await once(child, 'close')) as [number | null];
-  return { code, lines, seconds: (performance.now() - start) / 1000, peak };
+  return {
+    code,
+    lines,
+    seconds: (performance.now() - start) / 1000,
+    peak,
+    cpuSeconds: (readChildrenCpuMs() - cpuBefore) / 1000,
+  };
 }

@@ -1,9 +1,17 @@
+import { join } from 'node:path';
 import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
 import { scrape } from '../../lab/cluster/scrape.ts';
 import { sleep } from '../../lab/wait.ts';
 import { step } from '../shared/steps.ts';
 import { baseline, prepareExecutables } from './baseline.ts';
-import { type BenchLab, buildTopFlags, startBenchCluster, startLightLoad } from './bench-lab.ts';
+import {
+  type BenchLab,
+  buildTopFlags,
+  createScratchDirectory,
+  startBenchCluster,
+  startLightLoad,
+} from './bench-lab.ts';
+import { injectFaults } from './inputs/faults.ts';
 import { type Measurement, toRatio } from './measurement.ts';
 import { openProbe } from './probe.ts';
 import { refreshSeconds, waitForMembers } from './usage.ts';
@@ -22,6 +30,26 @@ export const benchMemory = (lab: BenchLab): AsyncGenerator<Measurement> => compa
 
 /** Measures the same over a real hour. */
 export const benchMemoryHour = (lab: BenchLab): AsyncGenerator<Measurement> => compareMemory(lab, false);
+
+/** Measures `top --record` over the 1,800 samples of an hour with 60 faults, at a quarter of the default interval. */
+export async function* benchMemoryFaults(lab: BenchLab): AsyncGenerator<Measurement> {
+  const files = await prepareExecutables();
+  await lab.close();
+  await using stack = new AsyncDisposableStack();
+  const cluster = stack.adopt(await startBenchCluster(3), (started) => started.stop());
+  stack.defer(startLightLoad(cluster).stop);
+  const [current = [], old = []] = [files.current, files.old].map((file) => {
+    const args = ['top', '-d', '0.5', '--record', join(createScratchDirectory(), 'faults.ndjson')];
+    const probe = stack.use(openProbe([...args, ...buildTopFlags(cluster)], { file }));
+    const readings: number[] = [];
+    stack.use(setInterval(() => readings.push(probe.memory().resident), 1000));
+    return readings;
+  });
+  await step('  60 faults', () => injectFaults(cluster, 60, 15_000));
+  const label = 'top --record, RSS in the last two minutes of 60 faults';
+  yield { label, unit: 'MB', values: current.slice(-120) };
+  yield toRatio(label, current.slice(-120), baseline.version, old.slice(-120), { unit: 'MB' });
+}
 
 async function* compareMemory(lab: BenchLab, isAccelerated: boolean): AsyncGenerator<Measurement> {
   const files = await prepareExecutables();

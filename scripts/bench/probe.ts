@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { stripVTControlCharacters } from 'node:util';
 import pty from '@lydell/node-pty';
+import { sum } from '../../src/util/math.ts';
 import { executable } from './program.ts';
 
 /** The executable in a pseudo-terminal. Output is timed and counted only, as an emulator would compete for CPU. */
@@ -106,11 +107,15 @@ function stripEscapes(output: string): string {
 }
 
 /** CPU time of the process and of the children that it has waited for, in steps of 10 ms. */
-export function readCpuMs(pid: number): number {
+export const readCpuMs = (pid: number): number => sum(readCpuTicks(pid)) * 10;
+
+/** CPU time of the children of the benchmark that have exited. */
+export const readChildrenCpuMs = (): number => sum(readCpuTicks(process.pid).slice(2)) * 10;
+
+/** Returns utime, stime, cutime and cstime. */
+function readCpuTicks(pid: number): number[] {
   const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-  // The fields are utime, stime, cutime and cstime.
-  const ticks = stat.slice(stat.lastIndexOf(')')).split(' ').slice(12, 16).map(Number);
-  return ticks.reduce((sum, count) => sum + count) * 10;
+  return stat.slice(stat.lastIndexOf(')')).split(' ').slice(12, 16).map(Number);
 }
 
 export function readRss(pid: number) {

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { step } from '../shared/steps.ts';
 import { baseline, prepareExecutables } from './baseline.ts';
 import { createScratchDirectory } from './bench-lab.ts';
-import { kubernetesRecording, writeLongRecording } from './long-recording.ts';
+import { kubernetesRecording, writeLongRecording } from './inputs/long-recording.ts';
 import { runToExit } from './measure-run.ts';
 import { type Measurement, toRatio } from './measurement.ts';
 

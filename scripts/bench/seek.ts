@@ -4,7 +4,7 @@ import { sleep } from '../../lab/wait.ts';
 import { step } from '../shared/steps.ts';
 import { baseline, prepareExecutables } from './baseline.ts';
 import { createScratchDirectory } from './bench-lab.ts';
-import { hourMs, writeLongRecording } from './long-recording.ts';
+import { hourMs, writeLongRecording } from './inputs/long-recording.ts';
 import { type Measurement, toRatio } from './measurement.ts';
 import { openProbe } from './probe.ts';
 

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
-import { hourMs, writeLongRecording } from '../../scripts/bench/long-recording.ts';
+import { hourMs, writeLongRecording } from '../../scripts/bench/inputs/long-recording.ts';
 import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import type { MemberSample } from '../../src/model/sample/sample.ts';
 
