@@ -2,7 +2,7 @@ import { getStartTime } from '../../src/model/history/episodes/process-start.ts'
 import { computeBucketIncrease } from '../../src/model/history/increase.ts';
 import type { MetricSet } from '../../src/model/sample/metric-set.ts';
 import type { ClusterSample, MemberSample } from '../../src/model/sample/sample.ts';
-import { findKeyIndex, getHistogramIndex } from '../../src/model/sample/series-index.ts';
+import { getHistogramIndex } from '../../src/model/sample/series-index.ts';
 import { sum } from '../../src/util/math.ts';
 import { createFieldDisk, diskBounds, type FieldDisk, findDiskBucket } from '../inject/field-disks.ts';
 
@@ -45,5 +45,5 @@ function writeHistogram({ shape, values }: MetricSet, family: string, counts: re
   getHistogramIndex(shape, family)?.buckets.forEach(([position = -1], index) => {
     values[position] = sum(counts.slice(0, index + 1));
   });
-  values[findKeyIndex(shape, `${family}_sum`) ?? -1] = sum(counts.map((count, index) => count * 0.0007 * 2 ** index));
+  values[shape.keys.indexOf(`${family}_sum`)] = sum(counts.map((count, index) => count * 0.0007 * 2 ** index));
 }

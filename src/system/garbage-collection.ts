@@ -2,6 +2,7 @@
 const intervalMs = { young: 8000, full: 120_000 };
 /** Garbage grows per sample, so a short interval needs more collections. A full-speed replay uses `max`. */
 const fullEverySamples = { min: 60, max: 200 };
+const youngEvery = { samples: 4, minMs: 1000 };
 
 /**
  * Returns a function to call after each sample, which periodically forces a collection. Without it, Bun keeps about 15
@@ -11,19 +12,22 @@ export function createGarbageCollection(collect = getBunGc(), clock = () => perf
   let last = clock();
   let lastFull = last;
   let samples = 0;
+  let samplesAtLast = 0;
   return () => {
     const now = clock();
     samples += 1;
     const isFull =
       now - lastFull >= intervalMs.full ||
       samples >= fullEverySamples[now - lastFull < intervalMs.young ? 'max' : 'min'];
-    if (collect === undefined || (!isFull && now - last < intervalMs.young)) return;
+    const isYoung = now - last >= (samples - samplesAtLast >= youngEvery.samples ? youngEvery.minMs : intervalMs.young);
+    if (collect === undefined || (!isFull && !isYoung)) return;
     collect(isFull);
     last = now;
     if (isFull) {
       lastFull = now;
       samples = 0;
     }
+    samplesAtLast = samples;
   };
 }
 

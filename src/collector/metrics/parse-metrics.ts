@@ -75,12 +75,20 @@ function readSeries(page: Buffer, families: ReadonlySet<string>, previous: PageS
   return { set, valueStarts };
 }
 
-/** Returns `previous` if it has the same keys, so that samples share it. Throws an EtcdError for malformed labels. */
+/** A member passes through about six shapes after each restart, and mostly through the same ones. Newest first. */
+const recentShapes: PageShape[] = [];
+const maxRecent = { shapes: 100, keys: 2000 };
+
+/** Returns an earlier shape with the same keys, so that samples share it. Throws an EtcdError for malformed labels. */
 export function internPageShape(keys: readonly string[], previous?: PageShape | undefined): PageShape {
-  const isSame = previous?.keys.length === keys.length && previous.keys.every((key, index) => key === keys[index]);
-  if (previous !== undefined && isSame) return previous;
+  const isSame = (shape: PageShape) =>
+    shape.keys.length === keys.length && shape.keys.every((key, index) => key === keys[index]);
+  const known = previous && isSame(previous) ? previous : recentShapes.find(isSame);
+  if (known !== undefined) return known;
   try {
-    return createShape(keys);
+    const shape = createShape(keys);
+    if (keys.length <= maxRecent.keys && recentShapes.unshift(shape) > maxRecent.shapes) recentShapes.pop();
+    return shape;
   } catch (error) {
     throw new EtcdError('parse', `not a metrics line: ${(error as Error).message.slice(0, 120)}`, { cause: error });
   }

@@ -53,7 +53,11 @@ export function computeBucketIncrease(pair: PagePair, family: string, where?: La
 }
 
 /** Returns undefined if a bucket fell. The whole histogram was then reset, even if other buckets are higher. */
-function countObservations(pair: PagePair, buckets: readonly Int32Array[], restarted: boolean): number[] | undefined {
+function countObservations(
+  pair: PagePair,
+  buckets: readonly (readonly number[])[],
+  restarted: boolean,
+): number[] | undefined {
   const [{ values }, before] = [pair.to, restarted ? undefined : alignValues(pair)];
   const counts: number[] = [];
   let below = 0;

@@ -6,7 +6,7 @@ type HistogramIndex = {
   /** Upper bounds, ascending; the last is Infinity. */
   readonly bounds: readonly number[];
   /** Per bound, the positions of the series whose counts are added up. */
-  readonly buckets: readonly Int32Array[];
+  readonly buckets: readonly (readonly number[])[];
 };
 
 const noSeries: readonly SeriesKey[] = [];
@@ -36,7 +36,7 @@ export function getHistogramIndex(shape: PageShape, family: string, where?: Labe
     }
     if (perBound.size === 0) return undefined;
     const bounds = [...perBound.keys()].sort((a, b) => a - b);
-    return { bounds, buckets: bounds.map((bound) => Int32Array.from(perBound.get(bound) ?? [])) };
+    return { bounds, buckets: bounds.map((bound) => perBound.get(bound) ?? []) };
   });
 }
 
@@ -55,11 +55,10 @@ export function sumSeries(set: MetricSet, family: string, where?: LabelFilter): 
 /** Returns the position in `from` of each series of `to`, or -1. */
 export function mapSeries(from: PageShape, to: PageShape): Int32Array {
   const known = positions.getOrInsertComputed(to, () => new WeakMap());
-  return known.getOrInsertComputed(from, () => Int32Array.from(to.keys, (key) => findKeyIndex(from, key) ?? -1));
-}
-
-export function findKeyIndex(shape: PageShape, key: string): number | undefined {
-  return keys.getOrInsertComputed(shape, () => new Map(shape.keys.map((name, index) => [name, index]))).get(key);
+  return known.getOrInsertComputed(from, () => {
+    const indexes = new Map(from.keys.map((key, index) => [key, index]));
+    return Int32Array.from(to.keys, (key) => indexes.get(key) ?? -1);
+  });
 }
 
 /** The name of a histogram's bucket series. It is cached, because a new string must be hashed for each lookup. */
@@ -71,7 +70,6 @@ type Cache<T> = WeakMap<readonly SeriesKey[], Map<string, T>>;
 
 const selections: Cache<readonly SeriesKey[]> = new WeakMap();
 const histograms: Cache<HistogramIndex | undefined> = new WeakMap();
-const keys = new WeakMap<PageShape, Map<string, number>>();
 const positions = new WeakMap<PageShape, WeakMap<PageShape, Int32Array>>();
 const filterKeys = new WeakMap<LabelFilter, string>();
 

@@ -47,8 +47,8 @@ export type WriterView = WriteRates & {
 export type KeyRates = { readonly key: string; readonly writesPerSecond: number; readonly bytesPerSecond: number };
 
 /** "configmaps in ci", "configmaps in ci and web", "pods in 8 namespaces", "pods, deleted" */
-export function describeWriteTarget({ resource, namespaces, ...rates }: WriterView): string {
-  const isDeleted = rates.deletesPerSecond > rates.writesPerSecond / 2;
+export function describeWriteTarget({ resource, namespaces, deletesPerSecond, writesPerSecond }: WriterView): string {
+  const isDeleted = deletesPerSecond > writesPerSecond / 2;
   if (namespaces.length === 0) return isDeleted ? `${resource}, deleted` : resource;
   const label = isDeleted ? `${resource}, deleted,` : resource;
   if (namespaces.includes(otherNamespaces)) return `${label} in ${namespaces.length} or more namespaces`;
