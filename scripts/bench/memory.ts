@@ -31,7 +31,7 @@ export const benchMemory = (lab: BenchLab): AsyncGenerator<Measurement> => compa
 /** Measures the same over a real hour. */
 export const benchMemoryHour = (lab: BenchLab): AsyncGenerator<Measurement> => compareMemory(lab, false);
 
-/** Measures `top --record` over the 1,800 samples of an hour with 60 faults, at a quarter of the default interval. */
+/** Measures `top --record` over a real hour with a fault every minute. */
 export async function* benchMemoryFaults(lab: BenchLab): AsyncGenerator<Measurement> {
   const files = await prepareExecutables();
   await lab.close();
@@ -39,16 +39,16 @@ export async function* benchMemoryFaults(lab: BenchLab): AsyncGenerator<Measurem
   const cluster = stack.adopt(await startBenchCluster(3), (started) => started.stop());
   stack.defer(startLightLoad(cluster).stop);
   const [current = [], old = []] = [files.current, files.old].map((file) => {
-    const args = ['top', '-d', '0.5', '--record', join(createScratchDirectory(), 'faults.ndjson')];
+    const args = ['top', '--record', join(createScratchDirectory(), 'faults.ndjson')];
     const probe = stack.use(openProbe([...args, ...buildTopFlags(cluster)], { file }));
     const readings: number[] = [];
     stack.use(setInterval(() => readings.push(probe.memory().resident), 1000));
     return readings;
   });
-  await step('  60 faults', () => injectFaults(cluster, 60, 15_000));
-  const label = 'top --record, RSS in the last two minutes of 60 faults';
-  yield { label, unit: 'MB', values: current.slice(-120) };
-  yield toRatio(label, current.slice(-120), baseline.version, old.slice(-120), { unit: 'MB' });
+  await step('  60 faults', () => injectFaults(cluster, 60, 60_000));
+  const label = 'top --record, RSS in the last five minutes of 60 faults';
+  yield { label, unit: 'MB', values: current.slice(-300) };
+  yield toRatio(label, current.slice(-300), baseline.version, old.slice(-300), { unit: 'MB' });
 }
 
 async function* compareMemory(lab: BenchLab, isAccelerated: boolean): AsyncGenerator<Measurement> {

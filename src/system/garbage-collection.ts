@@ -1,33 +1,41 @@
-/** A full collection costs about as much CPU as half a sample, so most collections cover only new objects. */
+/** A full collection costs about as much CPU as a poll, so most collections cover only new objects. */
 const intervalMs = { young: 8000, full: 120_000 };
 /** Garbage grows per sample, so a short interval needs more collections. A full-speed replay uses `max`. */
-const fullEverySamples = { min: 60, max: 200 };
+const fullEverySamples = { growing: 16, min: 60, max: 200 };
 const youngEvery = { samples: 4, minMs: 1000 };
+/** Faults leave more garbage than a calm cluster does. */
+const growthBytes = 3e6;
 
 /**
  * Returns a function to call after each sample, which periodically forces a collection. Without it, Bun keeps about 15
  * MB more resident. Node.js collects soon enough.
  */
-export function createGarbageCollection(collect = getBunGc(), clock = () => performance.now()): () => void {
-  let last = clock();
-  let lastFull = last;
+export function createGarbageCollection(
+  collect = getBunGc(),
+  clock = () => performance.now(),
+  readRss = () => process.memoryUsage.rss(),
+): () => void {
+  let last = { at: clock(), samples: 0 };
+  let lastFullAt = last.at;
   let samples = 0;
-  let samplesAtLast = 0;
+  let lowestRss = Number.POSITIVE_INFINITY;
+  const hasGrown = (): boolean => {
+    const rss = readRss();
+    lowestRss = Math.min(lowestRss, rss);
+    return samples >= fullEverySamples.growing && rss > lowestRss + growthBytes;
+  };
   return () => {
     const now = clock();
     samples += 1;
-    const isFull =
-      now - lastFull >= intervalMs.full ||
-      samples >= fullEverySamples[now - lastFull < intervalMs.young ? 'max' : 'min'];
-    const isYoung = now - last >= (samples - samplesAtLast >= youngEvery.samples ? youngEvery.minMs : intervalMs.young);
-    if (collect === undefined || (!isFull && !isYoung)) return;
+    const isPaced = now - lastFullAt >= intervalMs.young;
+    const isYoung =
+      now - last.at >= (samples - last.samples >= youngEvery.samples ? youngEvery.minMs : intervalMs.young);
+    const isDue = now - lastFullAt >= intervalMs.full || samples >= fullEverySamples[isPaced ? 'min' : 'max'];
+    if (collect === undefined || (!isDue && !isYoung)) return;
+    const isFull = isDue || (hasGrown() && isPaced);
     collect(isFull);
-    last = now;
-    if (isFull) {
-      lastFull = now;
-      samples = 0;
-    }
-    samplesAtLast = samples;
+    if (isFull) [lastFullAt, samples, lowestRss] = [now, 0, Number.POSITIVE_INFINITY];
+    last = { at: now, samples };
   };
 }
 
