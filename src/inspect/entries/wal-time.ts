@@ -17,45 +17,49 @@ export function findLastSnapshotIndex(wal: WalFiles): Promise<number | undefined
   );
 }
 
-/** Returns the newest object timestamp in the WAL in epoch ms, if there is one. */
-export function findLastObjectTime(wal: WalFiles): Promise<number | undefined> {
-  const clock = createEntryClock(readWalMtime(wal));
-  const decode = createEntryDecoder();
-  return findLastValue(wal, ({ type, data }) => {
-    if (type === 'entry') clock.add(decode(readRaftEntry(data)));
-    return clock.now();
-  });
+/** Returns the newest object timestamp in the WAL in epoch ms. If `isAnyEnough`, it can be an earlier one. */
+export async function findLastObjectTime(wal: WalFiles, isAnyEnough: boolean): Promise<number | undefined> {
+  for (const file of wal.files.toReversed()) {
+    const time = await readFileTime(wal, file, () => isAnyEnough);
+    if (time !== undefined) return time;
+  }
+  return undefined;
 }
 
 /** Returns how many of the oldest files end before the time `from`, without reading them. */
 export async function countFilesBefore(wal: WalFiles, from: number | undefined): Promise<number> {
   if (from === undefined) return 0;
+  // A lease renewal is current, whereas any other object can be much older than its entry.
+  const isEnough = ({ writes }: DetailedEntry, time: number) =>
+    time + timeResolutionMs >= from || writes.some(({ renewedAt }) => renewedAt !== undefined);
   for (let count = wal.files.length - 1; count > 0; count -= 1) {
-    const time = await findCurrentTime(wal, wal.files.slice(count, count + 1));
+    const time = await readFileTime(wal, wal.files[count] ?? '', isEnough);
     if (time !== undefined && time + timeResolutionMs < from) return count;
   }
   return 0;
 }
 
-/** Returns the time of the first lease renewal, or else the newest time. Any other object can be older than its entry. */
-async function findCurrentTime(wal: WalFiles, files: readonly string[]): Promise<number | undefined> {
+/** Returns the newest time in a file, or the first one that `isEnough` accepts. */
+async function readFileTime(
+  wal: WalFiles,
+  file: string,
+  isEnough: (entry: DetailedEntry, time: number) => boolean,
+): Promise<number | undefined> {
   const clock = createEntryClock(readWalMtime(wal));
   const decode = createEntryDecoder();
-  let isRenewed = false;
+  let isDone = false;
   const add = ({ type, data }: WalRecord): boolean => {
     const entry = type === 'entry' ? tryOr(() => decode(readRaftEntry(data)), undefined) : undefined;
-    if (entry === undefined) return true;
-    const isNewer = clock.add(entry) !== undefined;
-    isRenewed ||= isNewer && entry.writes.some(({ renewedAt }) => renewedAt !== undefined);
+    if (entry !== undefined && clock.add(entry) !== undefined) isDone = isEnough(entry, clock.now() ?? 0);
     return true;
   };
-  function* readUntilRenewal(): Generator<void> {
-    for (const _ of readWalFiles(wal.directory, files, false, { add, onCorrupt: () => undefined })) {
-      if (isRenewed) return;
+  function* readUntilDone(): Generator<void> {
+    for (const _ of readWalFiles(wal.directory, [file], false, { add, onCorrupt: () => undefined })) {
+      if (isDone) return;
       yield;
     }
   }
-  await runInSlices(readUntilRenewal());
+  await runInSlices(readUntilDone());
   return clock.now();
 }
 
