@@ -10,7 +10,7 @@ test('collects garbage periodically, not after each sample', () => {
     () => 80e6,
   );
   for (; now <= 30_000; now += 2000) collect();
-  expect(collected).toEqual([8000, 16_000, 24_000]);
+  expect(collected).toEqual([6000, 14_000, 22_000, 30_000]);
 });
 
 test('a full collection runs every two minutes', () => {

@@ -1,5 +1,4 @@
 import { rmSync } from 'node:fs';
-import { sleep } from '../../../lab/wait.ts';
 import { sumBy } from '../../../src/util/math.ts';
 import { keepDataInMemory } from '../../shared/data-in-memory.ts';
 import { step } from '../../shared/steps.ts';
@@ -59,7 +58,7 @@ function formatRuns(runs: readonly Run[]): string {
   return `${mean('seconds')}/${mean('cpuSeconds')}/${peak}${codes.map((code) => `, exit ${code}`).join('')}`;
 }
 
-/** The time to the first data, and to the content of the views that read more than the sample. */
+/** The time to the first data, and to the content of the log view. */
 async function* measureViews(files: Executables, { cluster, recording }: Inputs): AsyncGenerator<Measurement> {
   const screens = { top: buildTopFlags(cluster), 'top --replay': ['--replay', recording] };
   for (const [label, args] of Object.entries(screens)) {
@@ -72,18 +71,10 @@ async function* measureViews(files: Executables, { cluster, recording }: Inputs)
     const note = `${baseline.version} ${times.old.toSorted((a, b) => a - b)[1]?.toPrecision(3)}`;
     yield { label: `${label}, first data`, unit: 's', values: times.current, note };
   }
-  for (const [key, label] of [
-    ['E', 'the log view'],
-    ['W', 'the readers'],
-  ] as const) {
-    await using probe = openProbe(['top', ...buildTopFlags(cluster)], { file: files.current });
-    await probe.waitFor(/leader changes/);
-    await sleep(3000);
-    const from = await probe.waitFor(/leader changes/);
-    probe.send(key);
-    const seconds = ((await probe.waitFor(viewContents[key], 60_000)) - from) / 1000;
-    yield { label: `top, ${label}`, unit: 's', values: [seconds], note: `${probe.memory().peak.toFixed(0)} MB` };
-  }
+  await using probe = openProbe(['top', ...buildTopFlags(cluster)], { file: files.current });
+  await probe.waitFor(/leader changes/);
+  const pressedAt = await probe.waitFor(/leader changes/);
+  probe.send('E');
+  const seconds = ((await probe.waitFor(/trace\[/, 60_000)) - pressedAt) / 1000;
+  yield { label: 'top, the log view', unit: 's', values: [seconds], note: `${probe.memory().peak.toFixed(0)} MB` };
 }
-
-const viewContents = { E: /trace\[/, W: /Top readers/ };

@@ -1,3 +1,4 @@
+import { setImmediate } from 'node:timers/promises';
 import { escapeKey } from '../../collector/etcd-files/keys.ts';
 import type { EtcdClient, KeyRecord } from '../../collector/transport/grpc/etcd-client.ts';
 import { getNextKey, getPrefixEnd, unboundedKey } from '../../collector/transport/grpc/key-ranges.ts';
@@ -26,6 +27,9 @@ type KeyQuery = KeyListQuery & { readonly withSizes: boolean };
 /** Reports the number of keys read so far for a sorted list, and undefined at the end. */
 type OnCount = (keys: number | undefined) => void;
 
+/** Twice the page size of kubectl, which also reads the values. */
+const maxPageKeys = 1000;
+
 /** Lists the keys at the latest revision from one member, preferably a follower. */
 export async function listClusterKeys(cluster: Cluster, query: KeyQuery, onCount: OnCount): Promise<KeyList> {
   const context = { view: cluster.view, signal: new AbortController().signal };
@@ -42,14 +46,15 @@ export async function listClusterKeys(cluster: Cluster, query: KeyQuery, onCount
   async function* fetchPages(): AsyncGenerator<readonly KeyRecord[]> {
     try {
       for (const prefix of prefixes)
-        for (const range of toRanges(prefix, query.after)) yield* walkRange(fetchPage, range);
+        for (const range of toRanges(prefix, query.after)) yield* walkRange(fetchPage, range, maxPageKeys);
     } catch (error) {
       const isCompacted = etcdErrors.compacted.test(errorMessage(error));
       const reason = isCompacted ? `revision ${revision} was compacted meanwhile` : errorMessage(error);
       throw new Error(`${member.label}: ${reason}`, { cause: error });
     }
   }
-  const pages = query.order === 'key' ? streamKeys(fetchPages(), query) : sortKeys(fetchPages(), query, onCount);
+  const fetched = readAhead(fetchPages());
+  const pages = query.order === 'key' ? streamKeys(fetched, query) : sortKeys(fetched, query, onCount);
   return { source: member.label, revision: Number(revision), pages, notes };
 }
 
@@ -82,6 +87,18 @@ function toRanges(prefix: Uint8Array, after: Uint8Array | undefined): KeyRange[]
 }
 
 type Pages = AsyncIterable<readonly KeyRecord[]>;
+
+/** Lets the member prepare the next page while this one is printed. */
+async function* readAhead(pages: AsyncIterator<readonly KeyRecord[]>): Pages {
+  for (let page = await pages.next(); page.done !== true;) {
+    const next = pages.next();
+    // The caller can stop before this page is needed.
+    next.catch(() => {});
+    await setImmediate();
+    yield page.value;
+    page = await next;
+  }
+}
 
 async function* streamKeys(pages: Pages, { withSizes }: KeyQuery): AsyncGenerator<readonly ListedKey[]> {
   for await (const page of pages)

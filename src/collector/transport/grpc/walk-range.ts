@@ -27,6 +27,7 @@ type Stride = { readonly index: number; readonly delta: number };
 export async function* walkRange<Key extends KeyValuePair>(
   fetchPage: FetchPage<Key>,
   range: KeyRange,
+  maxPageKeys: number = pageSize.max,
 ): AsyncGenerator<readonly Key[]> {
   let { key, end } = range;
   let stride: Stride = { index: 0, delta: 256 };
@@ -44,7 +45,7 @@ export async function* walkRange<Key extends KeyValuePair>(
     if (last !== undefined && Buffer.compare(last, key) < 0)
       throw new Error('it returned keys outside the requested range');
     if (kvs.length > 0) yield kvs;
-    limit = adaptLimit(limit, kvs);
+    limit = Math.min(maxPageKeys, adaptLimit(limit, kvs));
     if (more && first !== undefined && last !== undefined) {
       key = getNextKey(last);
       if (count <= maxRangeKeys) continue;
@@ -52,7 +53,7 @@ export async function* walkRange<Key extends KeyValuePair>(
     } else {
       if (isSameRangeEnd(end, range.end)) return;
       key = end;
-      stride = widenStride(stride, key, count);
+      stride = widenStride(stride, key, count / maxPageKeys);
     }
     end = pickLowerEnd(advanceKey(key, stride), range.end);
   }
@@ -63,7 +64,7 @@ export const isTooLarge = (error: unknown): boolean => error instanceof EtcdErro
 function adaptLimit(limit: number, kvs: readonly KeyValuePair[]): number {
   if (kvs.length === 0) return limit;
   const bytes = sumBy(kvs, ({ key, value }) => key.length + value.length);
-  return clamp(Math.floor((pageSize.bytes * kvs.length) / bytes), 1, Math.min(2 * limit, pageSize.max));
+  return clamp(Math.floor((pageSize.bytes * kvs.length) / bytes), 1, 2 * limit);
 }
 
 /** Returns the stride that spans a page with these first and last keys. */
@@ -73,12 +74,12 @@ function measureStride(first: Uint8Array, last: Uint8Array): Stride {
   return { index, delta: Math.max(1, (last[index] ?? 0) - (first[index] ?? 0)) };
 }
 
-/** Adapts the stride after a range that ended at `key` and had `count` keys in its last response. */
-function widenStride({ index, delta }: Stride, key: Uint8Array, count: number): Stride {
+/** Adapts the stride after a range that ended at `key` and filled this `share` of a page in its last response. */
+function widenStride({ index, delta }: Stride, key: Uint8Array, share: number): Stride {
   // This byte has overflowed, so carry into the previous one.
   if (index >= key.length) return { index: key.length - 1, delta: 1 };
-  if (count === 0) return { index, delta: delta * 16 };
-  return { index, delta: count < pageSize.max / 4 ? delta * 2 : delta };
+  if (share === 0) return { index, delta: delta * 16 };
+  return { index, delta: share < 1 / 4 ? delta * 2 : delta };
 }
 
 function advanceKey(key: Uint8Array, { index, delta }: Stride): Uint8Array {
