@@ -8,7 +8,7 @@ import { baseline, prepareExecutables } from './baseline.ts';
 import { buildTopFlags, createScratchDirectory } from './bench-lab.ts';
 import { fillLog } from './inputs/log.ts';
 import { type Measurement, pickQuantile, toRatio } from './measurement.ts';
-import { openProbe } from './probe.ts';
+import { openProbe, type Probe } from './probe.ts';
 
 const runs = 5;
 const workload = { writer: 'kubelet', kind: 'Pod', keyPath: 'pods/web', perSecond: 2000, objects: 500, bytes: 600 };
@@ -62,11 +62,18 @@ async function openTop(program: string, flags: readonly string[], looksBack: boo
     const [frameMs, sampleMs, pastMs] = await Promise.all([
       probe.waitFor(/etcdoc/),
       probe.waitFor(/leader changes/),
-      looksBack ? probe.waitFor(/read the last|looked back/) : Number.NaN,
+      looksBack ? waitForPast(probe) : Number.NaN,
       sleep(runMs),
     ]);
     return { frameMs, sampleMs, pastMs, cpuMs: probe.cpuMs(), peak: probe.memory().peak };
   } finally {
     await probe.close();
   }
+}
+
+/** Only the full list of events says how far etcdoc has looked back. */
+async function waitForPast(probe: Probe): Promise<number> {
+  await probe.waitFor(/leader changes/);
+  probe.send('l');
+  return probe.waitFor(/read the last|looked back/);
 }
