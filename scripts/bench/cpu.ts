@@ -1,5 +1,6 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
+import { sleep } from '../../lab/wait.ts';
 import { printStatus, step } from '../shared/steps.ts';
 import { baseline, prepareExecutables, prepareRelease } from './baseline.ts';
 import {
@@ -17,6 +18,7 @@ import { measureTop, measureUsage, refreshSeconds, type Usage } from './usage.ts
 const period = { warmUpSeconds: 30, seconds: 90 };
 /** One figure of `serve` varies by a fifth, so several copies run. This release had its lowest CPU time. */
 const serveRuns = { copies: 5, bestRelease: '0.16.0' };
+const topCopies = 3;
 const watchName = 'watch etcdctl endpoint status';
 
 /** Compares the CPU time of `top` and `serve` with the baseline, btop and `watch etcdctl`. All run at the same time. */
@@ -32,10 +34,19 @@ export async function* benchCpu(lab: BenchLab): AsyncGenerator<Measurement> {
     const measure = () => measureUsage(open(file, 'serve', '--listen', '127.0.0.1:0'), period);
     return (await Promise.all(Array.from({ length: serveRuns.copies }, measure))).flatMap(toCorePercent);
   };
+  // The copies refresh at different times, because programs that run at the same moment slow each other down.
+  const measureTops = async (file: string, offset: number): Promise<Usage> => {
+    const measure = async (_: unknown, copy: number) => {
+      await sleep(((copy + offset) / topCopies) * refreshSeconds * 1000);
+      return measureTop(open(file, 'top'), 3, period);
+    };
+    const copies = await Promise.all(Array.from({ length: topCopies }, measure));
+    return { cpuMs: copies.flatMap(({ cpuMs }) => cpuMs), bytes: copies.flatMap(({ bytes }) => bytes) };
+  };
   const [top, oldTop, serve, oldServe, bestServe, btop, watch] = await step('  all programs side by side', () =>
     Promise.all([
-      measureTop(open(current, 'top'), 3, period),
-      measureTop(open(old, 'top'), 3, period),
+      measureTops(current, 0),
+      measureTops(old, 0.5),
       measureServe(current),
       measureServe(old),
       measureServe(best),
