@@ -66,7 +66,7 @@ describe('a healthy cluster', () => {
     for (const member of cluster.members) expect(findMemberSample(sample, member.name)?.id).toBe(member.id);
   });
 
-  test('costs one Status, scrape and read per member per tick, one member list and no raft entries', async () => {
+  test('costs one Status, scrape and read per member per tick, and no raft entries', async () => {
     const cluster = await startTestCluster({ members: 3, version: '3.7' });
     const one = startTestPolling(toLabConnection(cluster), { intervalSeconds: 0.5 });
     // The nodes are read once, after the first scrape.
@@ -87,7 +87,8 @@ describe('a healthy cluster', () => {
     const increase = (method: string) => calls(last, method).map((now, at) => now - (calls(first, method)[at] ?? 0));
     // The scrape and the RPCs of a tick run concurrently, so a call can be counted in this scrape or the next.
     for (const per of increase('Status')) expect(Math.abs(per - 10)).toBeLessThanOrEqual(1);
-    expect(Math.abs(increase('MemberList').reduce((a, b) => a + b) - 10)).toBeLessThanOrEqual(1);
+    // An idle cluster's list cannot change. The first polls request it, and a late Status on a busy machine does too.
+    expect(increase('MemberList').reduce((a, b) => a + b)).toBeLessThanOrEqual(6);
     // A read that takes longer than a tick is not repeated meanwhile.
     for (const per of increase('Range')) expect(per).toSatisfy((count) => count >= 5 && count <= 11);
     expect(increase('Alarm')).toEqual([0, 0, 0]);

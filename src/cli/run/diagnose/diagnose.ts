@@ -38,7 +38,8 @@ import { openProgress } from '../progress.ts';
 export type DiagnoseFlags = ConnectionFlags & {
   readonly output: 'text' | 'json';
   readonly failOn: FailOn;
-  readonly window?: number | undefined;
+  readonly window: number;
+  readonly isWindowGiven?: boolean | undefined;
   readonly load: LoadSize;
   /** Seconds. */
   readonly duration?: number | undefined;
@@ -76,8 +77,8 @@ export async function runDiagnoseCommand(
     // A log file says nothing about the current rates of a cluster that the user did not name.
     const isClusterImplicit = logFiles !== undefined && !isExplicit;
     const usesRates = chosen.some(({ id, usesRates }) => usesRates && !(id === 'logs' && isClusterImplicit));
-    const samples = usesRates || flags.window !== undefined ? 2 : 1;
-    const observation = observeCluster(connection, { windowSeconds: flags.window ?? 1, thresholds, samples }, chosen);
+    const samples = usesRates || flags.isWindowGiven ? 2 : 1;
+    const observation = observeCluster(connection, { windowSeconds: flags.window, thresholds, samples }, chosen);
     const { view, problem, isEtcdAbsent } = await raceAbort(cancelled, observation).finally(progress.clear);
     if (problem !== undefined && chosen.every(({ needs }) => needs === 'members')) {
       printError(problem);
