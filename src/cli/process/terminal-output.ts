@@ -5,11 +5,11 @@ import { tryOr } from '../../system/try-or.ts';
 type OnWritten = (error?: Error | null) => void;
 type PendingWrite = { readonly fd: number; bytes: Uint8Array; readonly onWritten: OnWritten };
 
-/** A terminal that is only catching up is retried quickly, and a stalled one rarely. */
+/** The retry delay doubles for as long as the terminal accepts nothing. */
 const retryMs = { min: 1, max: 100 };
 
-/** Writes in order to non-blocking descriptors. What a terminal does not accept now waits in memory. */
-export function createTerminalQueue(write: (fd: number, bytes: Uint8Array) => number = writeSync) {
+/** Writes in order to non-blocking descriptors. Output is buffered until the terminal accepts it. */
+function createTerminalQueue() {
   const pending: PendingWrite[] = [];
   let timer: NodeJS.Timeout | undefined;
   let delayMs = retryMs.min;
@@ -20,7 +20,7 @@ export function createTerminalQueue(write: (fd: number, bytes: Uint8Array) => nu
       let failure: Error | undefined;
       try {
         while (next.bytes.length > 0) {
-          next.bytes = next.bytes.subarray(write(next.fd, next.bytes));
+          next.bytes = next.bytes.subarray(writeSync(next.fd, next.bytes));
           delayMs = retryMs.min;
         }
       } catch (error) {
@@ -47,7 +47,7 @@ export function createTerminalQueue(write: (fd: number, bytes: Uint8Array) => nu
 
 const queue = createTerminalQueue();
 
-/** Whether earlier output still waits for the terminal. Output that a later one supersedes should be skipped then. */
+/** Whether output is still buffered. Callers skip frames and progress lines while it is. */
 export const isTerminalStalled = (): boolean => !queue.isEmpty();
 
 /**

@@ -5,8 +5,8 @@ import { formatDayTime } from '../../util/time.ts';
 import { isOutputFile } from '../process/standard-output.ts';
 import { isTerminalStalled } from '../process/terminal-output.ts';
 
-/** A line that is unchanged for this long gets a running time. */
-const stillSeconds = 2;
+/** A line that is unchanged for this long also shows the elapsed time. */
+const unchangedSeconds = 2;
 
 /** A self-overwriting progress line on stderr. Does nothing unless stderr is a terminal. */
 export function openProgress() {
@@ -27,7 +27,7 @@ export function openProgress() {
     const since = performance.now();
     const addTime = () => {
       const seconds = Math.round((performance.now() - since) / 1000);
-      if (seconds >= stillSeconds)
+      if (seconds >= unchangedSeconds)
         draw(`${fitText(clean(text), getWidth() - 8).trimEnd()} (${formatDuration(seconds)})`);
     };
     current = { text, timer: setInterval(addTime, 1000).unref() };
@@ -41,7 +41,7 @@ export function openProgress() {
   };
   return {
     show,
-    /** For a state that can last, and therefore gets no running time. */
+    /** Like `show`, but never adds the elapsed time. */
     showState: draw,
     /** Like `show`, but prints a line if there is no terminal. */
     announce: (text: string) => (isEnabled ? show(text) : void stderr.write(`${clean(text)}\n`)),
@@ -49,7 +49,7 @@ export function openProgress() {
     trackRecording: (at: number) => show(`reading the recording: ${formatDayTime(at)} ...`),
     clear,
     /** Call this before each write to stdout, which can reach the same terminal through a pipe. */
-    makeRoom: () => {
+    clearBeforeOutput: () => {
       if (isVisible && !isOutputFile()) clear();
     },
   };

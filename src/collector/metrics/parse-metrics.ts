@@ -75,7 +75,7 @@ function readSeries(page: Buffer, families: ReadonlySet<string>, previous: PageS
   return { set, valueStarts };
 }
 
-/** A member passes through about six shapes after each restart, and mostly through the same ones. Newest first. */
+/** After each restart, a member's page has about six shapes, most of which it has had before. The newest is first. */
 const recentShapes: PageShape[] = [];
 const maxRecent = { shapes: 100, keys: 2000 };
 

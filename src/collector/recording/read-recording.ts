@@ -15,7 +15,7 @@ type ReadResult = { readonly count: number; readonly nextAt?: number };
 
 const progressMs = 200;
 
-/** Passes each sample to `add` as fast as possible. Every command that reads a whole recording uses this loop. */
+/** Passes each sample to `add` as fast as possible. */
 export async function readRecording(
   samples: AsyncIterable<ClusterSample> | Iterable<ClusterSample>,
   { until = Number.POSITIVE_INFINITY, onProgress }: ReadOptions,

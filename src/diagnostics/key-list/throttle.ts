@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 
-/** While its reads are slow, the member gets a pause three times as long as it worked. */
+/** While reads are slow, each call is followed by a pause of this many times its duration. */
 const pauseFactor = 3;
 const maxPauseMs = 1000;
 const probeIntervalMs = 100;
@@ -10,7 +10,7 @@ const toleranceMs = 50;
 type Clock = { readonly now: () => number; readonly sleep: (ms: number) => Promise<unknown> };
 type Throttle = <T>(call: () => Promise<T>) => Promise<T>;
 
-/** Pauses between calls only while `probe`, a read as any client would send it, is slower than it has been. */
+/** Pauses between calls only while the latency of `probe`, an ordinary read, is elevated. */
 export async function createThrottle(
   probe: () => Promise<unknown>,
   clock: Clock = { now: () => performance.now(), sleep },

@@ -17,10 +17,10 @@ export function findLastSnapshotIndex(wal: WalFiles): Promise<number | undefined
   );
 }
 
-/** Returns the newest object timestamp in the WAL in epoch ms. If `isAnyEnough`, it can be an earlier one. */
-export async function findLastObjectTime(wal: WalFiles, isAnyEnough: boolean): Promise<number | undefined> {
+/** Returns the newest object timestamp in the WAL in epoch ms. If `stopsAtFirst`, it can be an earlier one. */
+export async function findLastObjectTime(wal: WalFiles, stopsAtFirst: boolean): Promise<number | undefined> {
   for (const file of wal.files.toReversed()) {
-    const time = await readFileTime(wal, file, () => isAnyEnough);
+    const time = await readFileTime(wal, file, () => stopsAtFirst);
     if (time !== undefined) return time;
   }
   return undefined;

@@ -64,7 +64,9 @@ export function assessFindings(
   const ended = listEndedCauses(earlierCauses, at, current.found);
   const disturbances = ended.flatMap((cause) => toDisturbance(cause, current.findings));
   const reassessed = disturbances.length === 0 ? current.findings : assessAll(disturbances);
-  const hasChanged = reassessed.some(({ text }, index) => text !== current.findings[index]?.text);
+  const hasChanged = reassessed.some(
+    ({ afterEffectOf }, index) => afterEffectOf !== current.findings[index]?.afterEffectOf,
+  );
   const { findings, found } = hasChanged ? explain(reassessed) : current;
   for (const cause of ended) found.push(...toList(retainCause(cause, listUnexplained(findings, found), at)));
   const causes = hasRuleSet ? found.map((cause) => ({ ...cause, severity: getWorstSeverity(cause.explains) })) : found;

@@ -74,7 +74,7 @@ export async function runDiagnoseCommand(
     const chosen = requests.map((request) => resolveDiagnostic(request, { showValue: flags.showValue === true, file }));
     const progress = openProgress();
     progress.show('checking the cluster ...');
-    // A log file says nothing about the current rates of a cluster that the user did not name.
+    // The rates of a discovered cluster are not needed to analyze a log file.
     const isClusterImplicit = logFiles !== undefined && !isExplicit;
     const usesRates = chosen.some(({ id, usesRates }) => usesRates && !(id === 'logs' && isClusterImplicit));
     const samples = usesRates || flags.isWindowGiven ? 2 : 1;

@@ -90,7 +90,7 @@ export function createTextReaders(paths: readonly string[], trackRecording: OnRe
     if (!origin.isNamed) partNumbers.getOrInsertComputed(own.run, () => new Set()).add(own.number);
     // The last part of a rotated recording has its end.
     if (own.number < (earlier?.number ?? 0)) return;
-    const { part, error } = await readRecording(file, origin, addUnread, trackRecording);
+    const { part, error } = await inspectRecording(file, origin, addUnread, trackRecording);
     if (part !== undefined) recordings.set(own.run, { part, number: own.number });
     if (error !== undefined) addUnread(error);
   };
@@ -186,7 +186,7 @@ function identifyOwnFile({ name, head }: InputFile): OwnFile | undefined {
   return { kind: 'recording', run: readNumber('run') ?? name, number: Number(readNumber('part') ?? 1) };
 }
 
-async function readRecording(
+async function inspectRecording(
   file: InputFile,
   { path, isNamed }: FileOrigin,
   onGap: (text: string) => void,

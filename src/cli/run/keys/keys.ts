@@ -127,7 +127,7 @@ async function printList<Row>(list: PagedList<Row>, format: ListFormat<Row>, ran
   let head = format.head;
   /** Delays the header, so that nothing is printed if reading the list reveals a usage error. */
   const write = async (text: PrintableText): Promise<boolean> => {
-    progress.makeRoom();
+    progress.clearBeforeOutput();
     const hasReader = (await print(head)) && (await print(text));
     head = clean('');
     return hasReader;

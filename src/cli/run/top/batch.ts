@@ -12,7 +12,7 @@ type BatchOptions = {
   readonly format: ViewFormatter;
   /** Blocks to print; undefined prints until the source ends. */
   readonly count: number | undefined;
-  /** A replay waits for its reader. A live cluster is sampled regardless, and the blocks in between are skipped. */
+  /** A replay waits for a slow reader. Live sampling continues, and skips blocks until the reader catches up. */
   readonly isReplay: boolean;
   /** Samples before this time (ms since the epoch) are processed but not printed. */
   readonly from?: number | undefined;
@@ -33,12 +33,14 @@ export async function runBatch(options: BatchOptions): Promise<number> {
   let lastProblem: string | undefined;
   let newest = -1;
   let printing: Promise<void> | undefined;
-  const printBlock = async (view: ClusterView) => {
+  // This function is not async, so that an error in `format` reaches the session.
+  const printBlock = (view: ClusterView): Promise<void> => {
     blocks += 1;
-    progress.makeRoom();
-    const hasReader = await print(format(view, { failOn: 'critical' }, blocks === 1));
-    if (!hasReader || blocks === count) session.stop();
-    printing = undefined;
+    progress.clearBeforeOutput();
+    return print(format(view, { failOn: 'critical' }, blocks === 1)).then((hasReader) => {
+      if (!hasReader || blocks === count) session.stop();
+      printing = undefined;
+    });
   };
   let lastView: ClusterView | undefined;
   session.subscribe(async () => {

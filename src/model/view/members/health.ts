@@ -172,7 +172,7 @@ function isAnyBreached(...metrics: readonly MetricId[]) {
 }
 
 function hasLevel(facts: HealthFacts, matches: (level: Level) => boolean): boolean {
-  // Nearly all readings are fine, and then their names are not needed.
+  // This fast path avoids a lookup for each metric.
   if (!Object.values(facts.readings).some(({ level }) => matches(level))) return false;
   return (Object.keys(facts.readings) as AnyMetricId[]).some((metric) => matches(getLevel(facts, metric)));
 }
