@@ -50,6 +50,9 @@ export class FatalStepError extends Error {}
 /** The step had no effect, because the user canceled it or another run kept the lock. */
 export class StepStoppedError extends Error {}
 
+/** The step cannot see enough from this host to decide. */
+export class StepUnknownError extends Error {}
+
 /** `startedMono` is a value of `performance.now()`. */
 export const getElapsedSeconds = (startedMono: number): number => (performance.now() - startedMono) / 1000;
 

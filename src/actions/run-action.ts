@@ -18,6 +18,7 @@ import {
   type RunStep,
   type StepContext,
   StepStoppedError,
+  StepUnknownError,
   toProgress,
 } from './action-context.ts';
 import { addCompactionHint } from './compaction-hint.ts';
@@ -290,6 +291,7 @@ async function* runStep(
     if (error instanceof FatalStepError || step.kind === 'move-leader')
       return { step, status: 'failed', isFatal: true, text: errorMessage(error) };
     const text = `${getStepName(step)} failed: ${errorMessage(error)}`;
+    if (error instanceof StepUnknownError) return { step, status: 'failed', isUnconfirmed: true, text };
     // After a permission error, the remaining steps would be denied too.
     return { step, status: 'failed', ...(isDenied(error) && { isFatal: true }), text };
   }

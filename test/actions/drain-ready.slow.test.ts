@@ -4,7 +4,16 @@ import { planDrainReady, planRelease, planWaitForRestart } from '../../src/actio
 import { EtcdError } from '../../src/collector/transport/etcd-error.ts';
 import { makePeersPage } from '../model/causes/views.ts';
 import { type Cluster, fiveMembers, makeAlarmErrors } from '../model/maintenance/member-states.ts';
-import { failWithTimeout, finish, planFor, runAction, sleep, startAction, startFakeCluster } from './fake-cluster.ts';
+import {
+  failWithTimeout,
+  finish,
+  planFor,
+  prepare,
+  runAction,
+  sleep,
+  startAction,
+  startFakeCluster,
+} from './fake-cluster.ts';
 
 const planDrain = (name: string, timeoutSeconds = 60, isConfirmed = false) =>
   planFor(name, (member, view) => planDrainReady(view, member, timeoutSeconds, isConfirmed));
@@ -181,6 +190,13 @@ describe('drain-ready', () => {
     const onPlanned = () => Object.assign(cluster, { alarms: makeAlarmErrors('c', 'NOSPACE') });
     expect(await runAction(planDrain('b', 120), { onPlanned })).toMatchObject({ status: 'failed' });
     expect(cluster.now()).toBeLessThan(60);
+  });
+
+  test('has the same result whether evidence is missing from the start or goes missing later', async () => {
+    const cluster = startFakeCluster();
+    const onPlanned = () => cluster.set({ c: () => ({ status: false, error: 'address' }) });
+    expect(await runAction(planDrain('b', 120), { onPlanned })).toMatchObject({ status: 'unknown' });
+    expect(await prepare(planDrain('b', 120))).toMatchObject({ kind: 'unknown' });
   });
 
   test('waits out an alarm that clears within a few seconds', async () => {

@@ -20,7 +20,7 @@ export type StepOutcome = {
   readonly isInterrupted?: boolean | undefined;
   /** The step is done, but its result shows that the run cannot succeed. */
   readonly stopReason?: string | undefined;
-  /** The step is done, but its result could not be confirmed. `text` says why. */
+  /** The step could not confirm its result, or failed only for lack of evidence. `text` says why. */
   readonly isUnconfirmed?: boolean | undefined;
   /** One sentence without the final period. */
   readonly text: string;
@@ -95,8 +95,7 @@ export function concludeAction(plan: ActionPlan, run: FinishedRun): ActionResult
   const ending = cancelled ? 'cancelled' : (failures.at(-1)?.status ?? (damage.length > 0 ? 'failed' : 'done'));
   const isDone = ending === 'done' || ending === 'skipped';
   const lasting = outcomes.filter((outcome) => !lostEffects.has(outcome));
-  const achieved =
-    describeFreedSpace(lasting) ?? (cancelled || problems.length > 0 ? describeChanges(lasting) : undefined);
+  const achieved = describeAchievement(lasting, cancelled || problems.length > 0);
   const parts = [
     ...(cancelled ? ['cancelled'] : []),
     ...problems,
@@ -106,8 +105,15 @@ export function concludeAction(plan: ActionPlan, run: FinishedRun): ActionResult
   const summary = parts.length > 0 ? parts.join('; ') : describeSuccess(outcomes);
   const next = view && plan.suggestNext?.(view, isDone);
   const result = { plan, summary, next, state: view && describeFinalState(view), outcomes, remaining };
+  if (ending === 'failed' && lacksOnlyEvidence(failures, damage)) return { ...result, status: 'unknown' };
   return isDone ? concludeSuccess(result) : { ...result, status: ending };
 }
+
+const describeAchievement = (lasting: readonly StepOutcome[], isIncomplete: boolean): string | undefined =>
+  describeFreedSpace(lasting) ?? (isIncomplete ? describeChanges(lasting) : undefined);
+
+const lacksOnlyEvidence = (failures: readonly StepOutcome[], damage: readonly string[]): boolean =>
+  damage.length === 0 && failures.every(({ isUnconfirmed }) => isUnconfirmed);
 
 /** A run without a failure is done only if its whole result was established. */
 function concludeSuccess(result: Omit<ActionResult, 'status'>): ActionResult {

@@ -9,7 +9,14 @@ import { hasIssue } from '../../model/view/members/member-state.ts';
 import { isVoter } from '../../model/view/quorum.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import { formatDuration } from '../../util/format.ts';
-import { findMember, getElapsedSeconds, type RunStep, type StepContext, StepStoppedError } from '../action-context.ts';
+import {
+  findMember,
+  getElapsedSeconds,
+  type RunStep,
+  type StepContext,
+  StepStoppedError,
+  StepUnknownError,
+} from '../action-context.ts';
 import { fetchLeaseClock } from '../lease-clock.ts';
 import type { StepOutcome } from '../model/outcome.ts';
 import type { WaitUntilSafeStep } from '../model/plan.ts';
@@ -29,6 +36,8 @@ type FailedAttempt = {
   readonly key?: string | undefined;
   /** Whether waiting can help. */
   readonly isTransient: boolean;
+  /** The gate lacks evidence, which another host can have. */
+  readonly isUnknown?: boolean;
 };
 
 /** Waits until the member is safe to stop, for as long as waiting can help. */
@@ -56,8 +65,7 @@ export const runReadyStep: RunStep<WaitUntilSafeStep> = async function* (step, c
       const { id, text, key = id } = attempt;
       blockedSince = attempt.isTransient ? undefined : (blockedSince ?? elapsed());
       if (cancelled.aborted) throw new Error(text);
-      if (elapsed() - (blockedSince ?? elapsed()) > graceSeconds)
-        throw new Error(`${text}; waiting is unlikely to help`);
+      if (elapsed() - (blockedSince ?? elapsed()) > graceSeconds) throw createLastingError(attempt);
       if (id !== 'links' && isTimedOut()) throw createTimeoutError(attempt, timeout);
       await keepTurn(attempt);
       // The check of the links is part of every run on the leader.
@@ -69,6 +77,11 @@ export const runReadyStep: RunStep<WaitUntilSafeStep> = async function* (step, c
     await waitList.leave();
   }
 };
+
+function createLastingError({ text, isUnknown }: FailedAttempt): Error {
+  const message = `${text}; waiting is unlikely to help`;
+  return isUnknown ? new StepUnknownError(message) : new Error(message);
+}
 
 function createTimeoutError({ id, text }: FailedAttempt, seconds: number): Error {
   const message = `timed out after ${formatDuration(seconds)}: ${text}`;
@@ -170,7 +183,8 @@ function refuseDrain(drain: DrainAssessment, { members }: ClusterView, context: 
   const text = [...reasons, ...advice.filter(isPresent)].join('; ');
   // The transfer itself can have cut a voter off, and must then be undone soon.
   const isTransient = drain.isTransient && !(hasMovedLeader(context) && members.some(hasLostLeader));
-  return { isApproved: false, id: blockers[0]?.id ?? '', key: lock?.reason, text, isTransient };
+  const isUnknown = answer === 'unknown' && !drain.isTransient;
+  return { isApproved: false, id: blockers[0]?.id ?? '', key: lock?.reason, text, isTransient, isUnknown };
 }
 
 const lostLeaderIssues = ['no-leader', 'cut-off', 'old-term', 'stalled'] as const;
