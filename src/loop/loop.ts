@@ -2,11 +2,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { ClusterSample, Source } from '../model/sample/sample.ts';
 import { UsageError } from '../text/errors.ts';
 
+export type Samples = Source | Iterable<ClusterSample>;
+
 type LoopStep = { readonly name: string; readonly run: (sample: ClusterSample) => void | Promise<void> };
 
 type LoopOptions = {
   readonly steps: readonly LoopStep[];
-  /** Called when a step or the source fails. The loop continues. */
+  /** Called when a step or the source fails. The loop continues, unless this throws. */
   readonly onError: (step: string, error: unknown) => void;
   readonly signal: AbortSignal;
   /** The delay before retrying a failed source. If undefined, the loop rejects instead. */
@@ -14,7 +16,7 @@ type LoopOptions = {
 };
 
 /** Runs the steps on each sample until the source ends or the signal aborts. All commands share this loop. */
-export async function runLoop(source: Source, options: LoopOptions): Promise<void> {
+export async function runLoop(source: Samples, options: LoopOptions): Promise<void> {
   const { onError, signal, retryMs } = options;
   while (!signal.aborted) {
     try {

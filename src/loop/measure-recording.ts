@@ -1,4 +1,3 @@
-import { type ReadOptions, readRecording } from '../collector/recording/read-recording.ts';
 import { createMonitor, type MonitorOptions } from '../model/monitor.ts';
 import type { ClusterSample } from '../model/sample/sample.ts';
 import type { Finding } from '../model/view/finding.ts';
@@ -8,6 +7,7 @@ import { formatErrorLine, UsageError } from '../text/errors.ts';
 import { formatIsoTime } from '../util/time.ts';
 import { createReplayFeed } from './feed.ts';
 import type { SampledView } from './measure.ts';
+import { type ReadOptions, readRecording } from './read-recording.ts';
 
 type ReplayOptions = MonitorOptions & ReadOptions;
 

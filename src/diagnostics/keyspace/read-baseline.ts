@@ -1,7 +1,7 @@
 import * as z from 'zod';
-import { type OnRecordingProgress, readRecording } from '../../collector/recording/read-recording.ts';
 import { readSamples } from '../../collector/recording/read-samples.ts';
 import { NotRecordingError } from '../../collector/recording/recording-files.ts';
+import { type OnRecordingProgress, readRecording } from '../../loop/read-recording.ts';
 import { createMonitor } from '../../model/monitor.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
 import { readInputBytes } from '../../system/input/input-files.ts';

@@ -1,5 +1,5 @@
-import { type OnRecordingProgress, readRecording } from '../../../collector/recording/read-recording.ts';
 import type { ReportPart } from '../../../inspect/report/combined-report.ts';
+import { type OnRecordingProgress, readRecording } from '../../../loop/read-recording.ts';
 import type { Level } from '../../../model/core/severity.ts';
 import { createMonitor, screenOptions } from '../../../model/monitor.ts';
 import type { ClusterSample } from '../../../model/sample/sample.ts';

@@ -1,5 +1,4 @@
 import { basename } from 'node:path';
-import type { OnRecordingProgress } from '../../../collector/recording/read-recording.ts';
 import { bundleFiles, bundleReports } from '../../../inspect/model/bundle-layout.ts';
 import {
   addEmptyFile,
@@ -9,6 +8,7 @@ import {
   isConfigFile,
 } from '../../../inspect/saved/collect.ts';
 import type { LogEvidence } from '../../../logs/evidence.ts';
+import type { OnRecordingProgress } from '../../../loop/read-recording.ts';
 import { formatStep } from '../../../model/core/step.ts';
 import { createFileKindError } from '../../../system/input/file-kinds.ts';
 import { createFailingStream, describeFileError } from '../../../system/input/input-error.ts';

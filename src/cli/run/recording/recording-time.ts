@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
-import { readRecording } from '../../../collector/recording/read-recording.ts';
 import { readSamples, readSampleTimes } from '../../../collector/recording/read-samples.ts';
+import { readRecording } from '../../../loop/read-recording.ts';
 import { tryOr } from '../../../system/try-or.ts';
 import { toUsageError, UsageError } from '../../../text/errors.ts';
 import { dayMs, hourMs, resolveTimeOfDay } from '../../../util/time.ts';

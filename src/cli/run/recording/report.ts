@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
-import { readRecording } from '../../../collector/recording/read-recording.ts';
 import { readSamples } from '../../../collector/recording/read-samples.ts';
+import { readRecording } from '../../../loop/read-recording.ts';
 import { createMonitor, screenOptions } from '../../../model/monitor.ts';
 import { createPeriod } from '../../../model/timeline/period/period.ts';
 import { type PeriodFormat, renderPeriodReport } from '../../../report/period/period-report.ts';
