@@ -1,4 +1,5 @@
 import { dirname, join } from 'node:path';
+import type { LabMember } from '../../../lab/cluster/member.ts';
 import { buildObjectKey } from '../inputs/keys.ts';
 import { getEntrySeconds } from '../inputs/wal.ts';
 import type { Inputs } from './inputs.ts';
@@ -11,12 +12,14 @@ export type Case = {
 };
 
 export function listCases(inputs: Inputs): readonly Case[] {
-  const { flags, etcdctl, log, wal, entries, recording, backups, snapshot, output } = inputs;
+  const { cluster, flags, etcdctl, log, wal, entries, recording, backups, snapshot, output } = inputs;
   const live = (label: string, peer?: string, ...extra: string[]): Case => ({
     label,
     args: [...label.split(' '), ...extra, ...flags],
     ...(peer && { peer: [etcdctl, ...peer.split(' '), ...flags] }),
   });
+  const { name, dataDir } = cluster.members[0] as LabMember;
+  const local = ['--data-dir', dataDir];
   const key = buildObjectKey(1);
   const start = entries - 1000;
   const startTime = new Date(getEntrySeconds(start) * 1000).toISOString();
@@ -32,6 +35,10 @@ export function listCases(inputs: Inputs): readonly Case[] {
     live('diagnose hashkv', 'endpoint hashkv --cluster'),
     live('diagnose network'),
     live('diagnose clients'),
+    live('diagnose logs'),
+    live('diagnose disk', undefined, ...local),
+    live('diagnose writers', undefined, ...local),
+    live('diagnose fsync', undefined, '--yes', ...local),
     live('diagnose keyspace'),
     live('diagnose backup', undefined, '--backups', backups),
     live('keys', 'get --prefix --keys-only /'),
@@ -51,5 +58,10 @@ export function listCases(inputs: Inputs): readonly Case[] {
     { label: 'report', args: ['report', recording], peer: jq(recording) },
     { label: 'inspect RECORDING', args: ['inspect', recording] },
     { label: 'check --replay', args: ['check', '--replay', recording] },
+    live('bundle', undefined, output, ...local),
+    // These change the cluster, and the lock of drain-ready would block any later action.
+    live('defrag --cluster', 'defrag --cluster --command-timeout 5m', '--yes', '--compaction=false'),
+    live('diagnose perf', 'check perf', '--yes'),
+    live('drain-ready', undefined, name, '--yes'),
   ];
 }

@@ -58,7 +58,7 @@ function formatRuns(runs: readonly Run[]): string {
   return `${mean('seconds')}/${mean('cpuSeconds')}/${peak}${codes.map((code) => `, exit ${code}`).join('')}`;
 }
 
-/** The time to the first data, and to the content of the log view. */
+/** The time to the first data, and to the content of the log view and of the readers. */
 async function* measureViews(files: Executables, { cluster, recording }: Inputs): AsyncGenerator<Measurement> {
   const screens = { top: buildTopFlags(cluster), 'top --replay': ['--replay', recording] };
   for (const [label, args] of Object.entries(screens)) {
@@ -71,10 +71,17 @@ async function* measureViews(files: Executables, { cluster, recording }: Inputs)
     const note = `${baseline.version} ${times.old.toSorted((a, b) => a - b)[1]?.toPrecision(3)}`;
     yield { label: `${label}, first data`, unit: 's', values: times.current, note };
   }
-  await using probe = openProbe(['top', ...buildTopFlags(cluster)], { file: files.current });
-  await probe.waitFor(/leader changes/);
-  const pressedAt = await probe.waitFor(/leader changes/);
-  probe.send('E');
-  const seconds = ((await probe.waitFor(/trace\[/, 60_000)) - pressedAt) / 1000;
-  yield { label: 'top, the log view', unit: 's', values: [seconds], note: `${probe.memory().peak.toFixed(0)} MB` };
+  for (const { label, key, content } of keyViews) {
+    await using probe = openProbe(['top', ...buildTopFlags(cluster)], { file: files.current });
+    await probe.waitFor(/leader changes/);
+    const pressedAt = await probe.waitFor(/leader changes/);
+    probe.send(key);
+    const seconds = ((await probe.waitFor(content, 60_000)) - pressedAt) / 1000;
+    yield { label, unit: 's', values: [seconds], note: `${probe.memory().peak.toFixed(0)} MB` };
+  }
 }
+
+const keyViews = [
+  { label: 'top, the log view', key: 'E', content: /trace\[/ },
+  { label: 'top, the readers', key: 'W', content: /Top readers/ },
+];
