@@ -4,6 +4,7 @@ import { benchBytes } from './bytes.ts';
 import { benchCommands } from './commands/commands.ts';
 import { benchCpu } from './cpu.ts';
 import { benchDefrag } from './defrag.ts';
+import { benchDetection } from './detection.ts';
 import { benchDrain } from './drain.ts';
 import { benchEntries } from './entries.ts';
 import { benchFirstFrame } from './first-frame.ts';
@@ -33,6 +34,7 @@ const sections: Readonly<Record<string, Section>> = {
   'first-frame': benchFirstFrame,
   'look-back': benchLookBack,
   hang: benchHang,
+  detection: benchDetection,
   requests: benchRequests,
   bytes: benchBytes,
   cpu: benchCpu,

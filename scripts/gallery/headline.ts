@@ -2,6 +2,9 @@ import type { Terminal } from '../../lab/terminal/terminal.ts';
 import { eventually } from '../../lab/wait.ts';
 import { extractHeadline } from '../picture/top.ts';
 
+/** A fault can leave a NOTICE behind, such as leaked leases or a proxy in the environment. */
+export const recoveredHeadline = /^(HEALTHY|NOTICE) /;
+
 /** `at` is the `performance.now()` time at which the headline appeared. */
 export type HeadlineChange = { readonly headline: string; readonly at: number };
 

@@ -8,7 +8,13 @@ import { sleep } from '../../lab/wait.ts';
 import { defaultIntervalSeconds } from '../../src/model/core/option-values.ts';
 import { buildTopFlags } from '../bench/bench-lab.ts';
 import { closeTop, openTop } from '../picture/top.ts';
-import { findStreakStart, type HeadlineChange, type HeadlineWatch, watchHeadline } from './headline.ts';
+import {
+  findStreakStart,
+  type HeadlineChange,
+  type HeadlineWatch,
+  recoveredHeadline,
+  watchHeadline,
+} from './headline.ts';
 import type { Look } from './options.ts';
 
 /** Timeout for the expected headline. Also the delay between recovery and the second screenshot. */
@@ -21,9 +27,6 @@ const settleSeconds = 15;
 const sleepJitter = () => sleep(Math.random() * defaultIntervalSeconds * 1000);
 /** The headline is always watched on this terminal, even if no screenshot uses it. */
 const watchedLook: Look = { size: { columns: 120, rows: 40 }, theme: 'dark' };
-
-/** A fault can leave a NOTICE behind, such as leaked leases or a proxy in the environment. */
-const recoveredHeadline = /^(HEALTHY|NOTICE) /;
 
 /** The result of one run. Times are in seconds, and undefined on timeout. */
 export type FaultRun = {
