@@ -5,6 +5,9 @@ import type { Measurement } from './measurement.ts';
 import { readChildrenCpuMs, readRss } from './probe.ts';
 import { executable } from './program.ts';
 
+/** The clusters of the benchmark keep their data in memory, which the drain gate would refuse. */
+const env = { HOME: '/nonexistent', ETCDOC_IGNORE: 'volatile-storage' };
+
 /** Returns the time and peak RSS of one run. Throws unless it succeeds and prints `expectedLines` lines. */
 export async function measureRun(
   label: string,
@@ -23,7 +26,7 @@ export async function measureRun(
 /** Runs a program until it exits. `lines` counts its output, `peak` is its peak RSS in MB, and `cpuSeconds` has steps of 10 ms. */
 export async function runToExit(file: string, args: readonly string[]) {
   const [start, cpuBefore] = [performance.now(), readChildrenCpuMs()];
-  const child = spawn(file, args, { stdio: ['ignore', 'pipe', 'ignore'], env: { HOME: '/nonexistent' } });
+  const child = spawn(file, args, { stdio: ['ignore', 'pipe', 'ignore'], env });
   let [lines, peak] = [0, Number.NaN];
   child.stdout.on('data', (bytes: Buffer) => {
     for (let offset = bytes.indexOf('\n'); offset >= 0; offset = bytes.indexOf('\n', offset + 1)) lines += 1;

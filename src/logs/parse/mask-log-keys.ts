@@ -37,8 +37,13 @@ const plainKeys = [
   /(?<=\bon empty keyIndex ).*/gs,
 ];
 
-const maskText = (text: string): string =>
-  plainKeys.reduce((rest, pattern) => rest.replace(pattern, maskPlainKey), maskQuotedKeys(text));
+/** Every pattern above contains one of these words, and most text has neither. */
+const keyWord = /key|range_/;
+
+function maskText(text: string): string {
+  if (!keyWord.test(text)) return text;
+  return plainKeys.reduce((rest, pattern) => rest.replace(pattern, maskPlainKey), maskQuotedKeys(text));
+}
 
 const maskPlainKey = (text: string): string => maskBytes(Buffer.from(text)) ?? text;
 
