@@ -16,8 +16,13 @@ export const exitCodeBlocks: PageBlocks = {
   },
 };
 
+/** The page states these once for all commands. */
+const commonMeaning = /^(invalid usage( or configuration)?$|interrupted by Ctrl-C)/;
+
 const renderExitCodes = (command: Command): string =>
   renderTable(
     ['Code', 'Meaning'],
-    (readHelp(command).exitCodes ?? []).map(([exitCode, meaning]) => [code(exitCode), toMarkdown(meaning)]),
+    (readHelp(command).exitCodes ?? [])
+      .filter(([, meaning]) => !commonMeaning.test(meaning))
+      .map(([exitCode, meaning]) => [code(exitCode), toMarkdown(meaning)]),
   );

@@ -1,8 +1,7 @@
-import { diagnosticEntries } from '../../src/diagnostics/diagnostics.ts';
-import { diagnosticLetters, listKeyHelp } from '../../src/ui/keys/keymap.ts';
+import { listKeyHelp } from '../../src/ui/keys/keymap.ts';
 import { panes } from '../../src/ui/pane.ts';
 import { capitalize } from '../../src/util/strings.ts';
-import { code, joinParts, type PageBlocks, renderTable, toMarkdown } from './markdown.ts';
+import { code, codeList, joinParts, type PageBlocks, renderTable, toMarkdown } from './markdown.ts';
 
 export const keyBlocks: PageBlocks = {
   keys: () =>
@@ -10,8 +9,8 @@ export const keyBlocks: PageBlocks = {
       [...Map.groupBy(listKeyHelp(), ({ group }) => group)].flatMap(([group, bindings]) => [
         `## ${capitalize(group)}`,
         renderTable(
-          ['Key', 'Aliases', 'Action'],
-          bindings.map(({ key, aliases, help }) => [code(key), aliases.map(code).join(' '), toMarkdown(help)]),
+          ['Keys', 'Action'],
+          bindings.map(({ key, aliases, help }) => [codeList([key, ...aliases]), toMarkdown(help)]),
         ),
       ]),
     ),
@@ -19,13 +18,5 @@ export const keyBlocks: PageBlocks = {
     renderTable(
       ['Digit', 'Pane', 'Name under `view.panes`'],
       panes.map(({ digit, title, id }) => [code(digit), title, code(id)]),
-    ),
-  diagnostics: () =>
-    renderTable(
-      ['Letter', 'Diagnostic', 'Title'],
-      diagnosticEntries.flatMap(({ id, title }) => {
-        const letter = diagnosticLetters.get(id);
-        return letter === undefined ? [] : [[code(letter), code(id), toMarkdown(title)]];
-      }),
     ),
 };

@@ -25,12 +25,11 @@ export const metricBlocks: PageBlocks = {
 
 const isLegacy = ({ name }: ExportedFamily): boolean => name.startsWith('etcd_reliability_');
 
+const renderLabels = ({ series }: ExportedFamily): string =>
+  codeList([...new Set(series.flatMap(({ labels }) => Object.keys(labels)))]) || 'none';
+
 const renderFamilies = (families: readonly ExportedFamily[]): string =>
   renderTable(
-    ['Family', 'Type', 'Labels'],
-    families.map(({ name, type, series }) => [
-      code(name),
-      type,
-      codeList([...new Set(series.flatMap(({ labels }) => Object.keys(labels)))]),
-    ]),
+    ['Families', 'Labels'],
+    [...Map.groupBy(families, renderLabels)].map(([labels, same]) => [codeList(same.map(({ name }) => name)), labels]),
   );

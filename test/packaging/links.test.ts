@@ -15,7 +15,7 @@ const documents = ['README.md', 'CONTRIBUTING.md', 'CHANGELOG.md', 'SECURITY.md'
 test('every link resolves in the repository', () => {
   const untracked = ['.git', '.cache', '.reports', 'dist', 'node_modules'];
   const files = readdirSync('.').flatMap((name) => (untracked.includes(name) ? [] : listCheckoutFiles(name)));
-  expect(findDeadLinks(readTree('.', files), documents)).toEqual([]);
+  expect(findDeadLinks(readTree('.', files), [...documents, ...listCheckoutFiles('contributing')])).toEqual([]);
 });
 
 test.each(formats.map(({ fileName, paths }) => ({ name: fileName('1.2.3', 'x64'), paths })))(
