@@ -1,9 +1,9 @@
 import { startKubernetesLoad } from '../../lab/clients/kubernetes-load.ts';
 import { findByName, type GalleryFault, galleryFaults } from '../../lab/faults/catalogue.ts';
 import { healthyHeadline, injectFault, startFaultCluster } from '../../lab/faults/fault.ts';
+import { type HeadlineWatch, recoveredHeadline, watchHeadline } from '../../lab/terminal/headline.ts';
 import { openTerminal } from '../../lab/terminal/terminal.ts';
 import { sleep } from '../../lab/wait.ts';
-import { type HeadlineWatch, recoveredHeadline, watchHeadline } from '../gallery/headline.ts';
 import { step } from '../shared/steps.ts';
 import { baseline, prepareExecutables } from './baseline.ts';
 import { buildTopFlags, startLightLoad } from './bench-lab.ts';

@@ -3,18 +3,18 @@ import { startKubernetesLoad } from '../../lab/clients/kubernetes-load.ts';
 import { startLoad } from '../../lab/clients/load.ts';
 import type { GalleryFault } from '../../lab/faults/catalogue.ts';
 import { type ActiveFault, healthyHeadline, injectFault, startFaultCluster } from '../../lab/faults/fault.ts';
-import type { Terminal } from '../../lab/terminal/terminal.ts';
-import { sleep } from '../../lab/wait.ts';
-import { defaultIntervalSeconds } from '../../src/model/core/option-values.ts';
-import { buildTopFlags } from '../bench/bench-lab.ts';
-import { closeTop, openTop } from '../picture/top.ts';
 import {
   findStreakStart,
   type HeadlineChange,
   type HeadlineWatch,
   recoveredHeadline,
   watchHeadline,
-} from './headline.ts';
+} from '../../lab/terminal/headline.ts';
+import type { Terminal } from '../../lab/terminal/terminal.ts';
+import { sleep } from '../../lab/wait.ts';
+import { defaultIntervalSeconds } from '../../src/model/core/option-values.ts';
+import { buildTopFlags } from '../bench/bench-lab.ts';
+import { closeTop, openTop } from '../picture/top.ts';
 import type { Look } from './options.ts';
 
 /** Timeout for the expected headline. Also the delay between recovery and the second screenshot. */

@@ -1,5 +1,5 @@
+import type { HeadlineChange } from '../../lab/terminal/headline.ts';
 import { pickQuantile } from '../bench/measurement.ts';
-import type { HeadlineChange } from './headline.ts';
 import type { FaultRun } from './run-fault.ts';
 
 /** The completed runs of one fault. `failure` is the error that prevented further runs. */

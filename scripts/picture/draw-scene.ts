@@ -1,12 +1,12 @@
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { extractHeadline } from '../../lab/terminal/headline.ts';
 import { type Frame, renderAnimatedSvg } from './animated-svg.ts';
 import { findNoise } from './noise.ts';
 import { getRecordingFile, readMomentTimes } from './record-scenes.ts';
 import { captureMonitor, replayRecording } from './recorded-screen.ts';
 import type { Moment, Opening, Picture, Scene } from './scenes.ts';
 import { renderScreenSvg } from './screen-svg.ts';
-import { extractHeadline } from './top.ts';
 
 /** `flaws` are the reasons not to publish the picture. */
 export type DrawnPicture = { readonly svg: string; readonly flaws: readonly string[] };

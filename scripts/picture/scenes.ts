@@ -2,12 +2,13 @@ import { createFakeKubernetes } from '../../lab/clients/kubernetes-nodes.ts';
 import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
 import { faults } from '../../lab/faults/catalogue.ts';
 import { healthyHeadline, injectFault } from '../../lab/faults/fault.ts';
+import { extractHeadline } from '../../lab/terminal/headline.ts';
 import type { Terminal } from '../../lab/terminal/terminal.ts';
 import { sleep } from '../../lab/wait.ts';
 import type { CauseId } from '../../src/model/view/cause.ts';
 import type { ClusterLoad } from './cluster-load.ts';
 import { playMaintenance, startKubelets } from './maintenance.ts';
-import { extractHeadline, type Size } from './top.ts';
+import type { Size } from './top.ts';
 
 /** A recorded run on a cluster of its own. `Name` lists the moments that it notes. */
 export type Script<Name extends string> = {

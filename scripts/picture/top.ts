@@ -29,13 +29,6 @@ export function openTop(
   });
 }
 
-/** Returns the badge and sentence of line 1, without the right-aligned status. */
-export function extractHeadline(screen: string): string {
-  const [line = ''] = screen.split('\n', 1);
-  const [headline = ''] = line.trim().split(/ {2,}(?:cluster \w{8}|\w{8} {2}|live|replay|no response|\d\d:\d\d:\d\d)/);
-  return headline.replaceAll(/ +/g, ' ');
-}
-
 /** Quits with `q`, and kills the program if it is still running after two seconds. */
 export async function closeTop(terminal: Terminal): Promise<void> {
   terminal.send('q');

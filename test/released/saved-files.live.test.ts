@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { locateOwnFiles } from '../../lab/contract/own-files.ts';
 import { locateRecord, recordNames } from '../../lab/contract/records.ts';
 import { runProgram } from '../../lab/program/program.ts';
-import { readKeyspaceBaseline } from '../../src/diagnostics/keyspace/read-baseline.ts';
+import { readKeyspaceBaseline } from '../../src/cli/run/diagnose/read-baseline.ts';
 
 const releases = recordNames.filter((name) => existsSync(locateOwnFiles(locateRecord(name)).bundle));
 

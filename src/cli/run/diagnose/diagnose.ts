@@ -164,7 +164,7 @@ async function resolveFileFlag(requests: readonly DiagnosticRequest[], path: str
 
 async function loadBaseline(file: string) {
   checkReadable({ value: file, from: '--compare' });
-  const { readKeyspaceBaseline } = await import('../../../diagnostics/keyspace/read-baseline.ts');
+  const { readKeyspaceBaseline } = await import('./read-baseline.ts');
   const { trackRecording, clear } = openProgress();
   return readKeyspaceBaseline(file, trackRecording).finally(clear);
 }

@@ -1,14 +1,14 @@
 import * as z from 'zod';
-import { readSamples } from '../../collector/recording/read-samples.ts';
-import { NotRecordingError } from '../../collector/recording/recording-files.ts';
-import { type OnRecordingProgress, readRecording } from '../../loop/read-recording.ts';
-import { createMonitor } from '../../model/monitor.ts';
-import type { ClusterSample } from '../../model/sample/sample.ts';
-import { readInputBytes } from '../../system/input/input-files.ts';
-import { decodeText } from '../../system/input/text.ts';
-import { errorMessage, UsageError } from '../../text/errors.ts';
-import { dropLightestEntries } from '../../util/collections.ts';
-import { type KeyspaceBaseline, parseKeyspaceBaseline } from './baseline.ts';
+import { readSamples } from '../../../collector/recording/read-samples.ts';
+import { NotRecordingError } from '../../../collector/recording/recording-files.ts';
+import { type KeyspaceBaseline, parseKeyspaceBaseline } from '../../../diagnostics/keyspace/baseline.ts';
+import { type OnRecordingProgress, readRecording } from '../../../loop/read-recording.ts';
+import { createMonitor } from '../../../model/monitor.ts';
+import type { ClusterSample } from '../../../model/sample/sample.ts';
+import { readInputBytes } from '../../../system/input/input-files.ts';
+import { decodeText } from '../../../system/input/text.ts';
+import { errorMessage, UsageError } from '../../../text/errors.ts';
+import { dropLightestEntries } from '../../../util/collections.ts';
 
 const maxResources = 4000;
 const advice = 'pass the output of etcdoc diagnose keyspace -o json or etcdoc record';

@@ -1,6 +1,5 @@
-import type { Terminal } from '../../lab/terminal/terminal.ts';
-import { eventually } from '../../lab/wait.ts';
-import { extractHeadline } from '../picture/top.ts';
+import { eventually } from '../wait.ts';
+import type { Terminal } from './terminal.ts';
 
 /** A fault can leave a NOTICE behind, such as leaked leases or a proxy in the environment. */
 export const recoveredHeadline = /^(HEALTHY|NOTICE) /;
@@ -48,4 +47,11 @@ function findFirstMatch(changes: readonly HeadlineChange[], from: number, patter
 export function findStreakStart(changes: readonly HeadlineChange[], pattern: RegExp): number | undefined {
   const lastMismatch = changes.findLastIndex(({ headline }) => !pattern.test(headline));
   return changes[lastMismatch + 1]?.at;
+}
+
+/** Returns the badge and sentence of line 1, without the right-aligned status. */
+export function extractHeadline(screen: string): string {
+  const [line = ''] = screen.split('\n', 1);
+  const [headline = ''] = line.trim().split(/ {2,}(?:cluster \w{8}|\w{8} {2}|live|replay|no response|\d\d:\d\d:\d\d)/);
+  return headline.replaceAll(/ +/g, ' ');
 }
