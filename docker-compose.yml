@@ -1,5 +1,5 @@
 # Runs etcdoc next to etcd on a host without Kubernetes: docker compose up --build --detach
-# Configure it with ETCDOC_ENDPOINTS, ETCDOC_PKI and ETCDOC_USER, in the environment or a .env file.
+# Configure it with ETCDOC_ENDPOINTS, ETCDOC_PKI and ETCDOC_RUN_AS, in the environment or a .env file.
 name: etcdoc
 services:
   etcdoc:
@@ -11,7 +11,7 @@ services:
     network_mode: host
     # This user must be able to read the client key. Either grant access to the image's user (setfacl -m u:65532:r
     # client.key) or use 0:0, which without capabilities can read only root's files.
-    user: "${ETCDOC_USER:-65532:65532}"
+    user: "${ETCDOC_RUN_AS:-65532:65532}"
     read_only: true
     cap_drop: ["ALL"]
     security_opt: ["no-new-privileges:true"]

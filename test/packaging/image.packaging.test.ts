@@ -111,7 +111,7 @@ describe('the image', skipFor(containerSkipReason), () => {
         ETCDOC_ENDPOINTS: cluster.endpoints.join(','),
         ETCDOC_PKI: join(cluster.directory, 'pki'),
         ETCDOC_CONFIG_DIR: configured,
-        ETCDOC_USER: '0:0',
+        ETCDOC_RUN_AS: '0:0',
         ETCDOC_LISTEN: `127.0.0.1:${port}`,
       };
       const own = ['--project-name', `etcdoc-${port}`];
