@@ -250,16 +250,15 @@ export const summarizeSafeToStop: (view: ClusterView) => Message = memoizeRecent
 function buildSummary(view: ClusterView): Message {
   const up = view.members.filter((member) => isVoter(member) && member.access !== 'down');
   const drains = listDrains(view).filter(({ memberId }) => up.some(({ id }) => id === memberId));
-  const formatNames = (subset: readonly DrainAssessment[]) =>
-    subset.length === drains.length ? 'one member' : joinLabels(subset, 'or');
   // A countdown takes priority: the only member that is safe to stop right now is the one that just restarted.
-  const waiting = drains.filter(({ secondsLeft }) => secondsLeft !== undefined);
-  const [longest] = waiting.toSorted((a, b) => (b.secondsLeft ?? 0) - (a.secondsLeft ?? 0));
+  const [longest] = drains
+    .filter(({ secondsLeft }) => secondsLeft !== undefined)
+    .toSorted((a, b) => (b.secondsLeft ?? 0) - (a.secondsLeft ?? 0));
   if (longest?.secondsLeft !== undefined) {
     const time = formatDuration(longest.secondsLeft);
-    const answer = `Safe to take down ${formatNames(waiting)} in ${time}`;
-    const { text, shorter = [] } = buildMessage(answer, longest.brief, formatLeaderHint(waiting));
-    return { text, shorter: [...shorter, `Safe to take one down in ${time}.`] };
+    // The gate decides again when the time is up, so this promises nothing about its answer.
+    const { text, shorter = [] } = buildMessage(`Keep all members up for ${time}`, longest.brief);
+    return { text, shorter: [...shorter, `Do not drain for ${time}.`] };
   }
   const safe = drains.filter(({ answer }) => answer === 'yes' || answer === 'after');
   const blocked = sortWorstFirst(drains).find((drain) => !safe.includes(drain));

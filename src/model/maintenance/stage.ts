@@ -322,7 +322,12 @@ function adviseNextNodes(view: ClusterView, allowed: readonly MemberView[]): Mai
   if (followers.length === 0) {
     const move = `Move the leader before you take down ${joinLabels(allowed)}`;
     return {
-      ...prepare(`${move}: ${formatMoveLeader(view)}`, `${move}.`, 'Move the leader first.'),
+      ...prepare(
+        `${move}: ${formatMoveLeader(view)}`,
+        `${move}.`,
+        `Move the leader off ${joinLabels(allowed)}.`,
+        'Move the leader first.',
+      ),
       approved: allowed,
     };
   }

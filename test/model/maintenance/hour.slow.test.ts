@@ -210,7 +210,7 @@ describe('a first sample at second 50,000', () => {
 test('line 2 does not suggest the member that just returned', () => {
   const summarizeAfter = (seconds: number) =>
     summarizeSafeToStop(makeView(simulateReboots(seconds, { b: { down: 10, back: 20 } }))).text;
-  expect(summarizeAfter(66)).toBe('Safe to take down a or c in 14s: b just restarted. For a, move the leader first.');
+  expect(summarizeAfter(66)).toBe('Keep all members up for 14s: b just restarted.');
   expect(summarizeAfter(80)).toContain('Safe to take down: b or c. For a, move the leader first.');
 });
 

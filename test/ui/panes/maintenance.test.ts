@@ -43,7 +43,7 @@ describe('whether a member is safe to stop', () => {
     [
       'none that have just started',
       withReadings({ uptimeSeconds: 20 }),
-      'Safe to take down one member in 40s: 3 voters just started. For cp-2, move the leader first.',
+      'Keep all members up for 40s: 3 voters just started.',
     ],
   ])('%s', (_, members, expected) => {
     expect(readLabeledLine('drain', members)).toBe(expected);

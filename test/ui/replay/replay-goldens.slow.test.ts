@@ -16,7 +16,7 @@ const moments: readonly Moment[] = [
     recording: 'healthy-3',
     at: 19,
     moment: 'well',
-    says: [/^ HEALTHY {2}3\/3 members up/, /Safe to take (down one member|one down) in/],
+    says: [/^ HEALTHY {2}3\/3 members up/, /Keep all members up for \d/],
   },
   {
     recording: 'slow-disk',
