@@ -1,10 +1,13 @@
 import { hostname, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { extractHeadline } from '../../lab/terminal/headline.ts';
+import type { ServerLogPage } from '../../src/model/view/server-log.ts';
+import type { ClusterView } from '../../src/model/view/view.ts';
 import { type Frame, renderAnimatedSvg } from './animated-svg.ts';
 import { findNoise } from './noise.ts';
-import { getRecordingFile, readMomentTimes } from './record-scenes.ts';
+import { getLogFile, getRecordingFile, readMomentTimes } from './record-scenes.ts';
 import { captureMonitor, replayRecording } from './recorded-screen.ts';
+import { foldSavedLog } from './saved-log.ts';
 import type { Moment, Opening, Picture, Scene } from './scenes.ts';
 import { renderScreenSvg } from './screen-svg.ts';
 
@@ -31,7 +34,8 @@ export async function drawPicture(scene: Scene, picture: Picture, directory: str
   for await (const { monitor, view } of replayRecording(file)) {
     if (view.at < findSampleTime(from)) continue;
     if (view.at > findSampleTime(to)) break;
-    const { screen, text } = await captureMonitor(monitor, size, 'dark');
+    const log = picture.showsLog && (await foldAffectedLog(scene, view, staged.healthyAt, directory));
+    const { screen, text } = await captureMonitor(monitor, size, 'dark', log);
     for (const flaw of findHostNames(text)) flaws.add(flaw);
     if (view.at === findSampleTime(moment)) posterIndex = frames.length;
     // Earlier frames can show a symptom of the staged problem before its cause is known.
@@ -57,6 +61,14 @@ export async function drawOpening({ recording, seconds, size, title }: Opening):
     return { svg: renderScreenSvg(screen, { title, theme: 'dark' }), flaws: findHostNames(text) };
   }
   throw new Error(`${recording} is shorter than ${seconds} seconds`);
+}
+
+/** Returns the log of the member that has the scene's problem, from the time `from` on. */
+function foldAffectedLog(scene: Scene, view: ClusterView, from: number, directory: string): Promise<ServerLogPage> {
+  const cause = view.causes.find(({ cause }) => cause === scene.cause);
+  const member = view.members.find(({ label }) => label === cause?.subjectName);
+  if (member === undefined) throw new Error(`no member has the problem ${scene.cause}`);
+  return foldSavedLog(getLogFile(scene, member.label, directory), member.id, { from, to: view.at });
 }
 
 function findHostNames(text: string): string[] {

@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
 import { startApiServer } from '../../lab/fakes/api-server.ts';
@@ -45,6 +45,9 @@ export async function recordScenes<T extends Scene>(scenes: readonly T[], direct
 
 export const getRecordingFile = ({ name }: Scene, directory: string): string => join(directory, `${name}.ndjson.gz`);
 
+export const getLogFile = ({ name }: Scene, member: string, directory: string): string =>
+  join(directory, `${name}.${member}.log`);
+
 export const readMomentTimes = (scene: Scene, directory: string): MomentTimes =>
   JSON.parse(readFileSync(getTimesFile(scene, directory), 'utf8'));
 
@@ -80,6 +83,7 @@ async function recordScene(scene: Scene, cluster: LabCluster, directory: string)
   try {
     await scene.play({ cluster, load, terminal, note });
     note('end');
+    for (const { name, logFile } of cluster.members) copyFileSync(logFile, getLogFile(scene, name, directory));
   } finally {
     await closeTop(terminal);
     await api?.close();

@@ -7,6 +7,7 @@ import { labIgnoredReasons } from '../../lab/cluster/ignored-reasons.ts';
 import { openTerminal } from '../../lab/terminal/terminal.ts';
 import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import { createMonitor, type Monitor, screenOptions } from '../../src/model/monitor.ts';
+import type { ServerLogPage } from '../../src/model/view/server-log.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
 import { bundleOptions } from '../build/program-options.ts';
 import type { Appearance, Screen } from './canvas.ts';
@@ -29,9 +30,10 @@ export async function captureMonitor(
   monitor: Monitor,
   size: Size,
   theme: Appearance['theme'],
+  log?: ServerLogPage,
 ): Promise<{ screen: Screen; text: string }> {
   painter ??= loadPainter();
-  const terminal = openTerminal('printf', ['%s', (await painter)(monitor, size, theme)], size);
+  const terminal = openTerminal('printf', ['%s', (await painter)(monitor, size, theme, log)], size);
   await terminal.exited;
   const captured = { screen: captureScreen(terminal, size.columns, size.rows), text: terminal.screen() };
   await terminal.close();

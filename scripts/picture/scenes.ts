@@ -45,6 +45,8 @@ export type Picture = {
   readonly moment: Moment;
   /** Animates the time between two moments. `moment` is then the frame for viewers without animation. */
   readonly animation?: readonly [from: Moment, to: Moment];
+  /** Opens the log view, on the member that has the scene's problem. */
+  readonly showsLog?: true;
 };
 
 /** A picture from a stored recording, for a fault that needs real hosts. */
@@ -77,9 +79,16 @@ export const scenes: readonly Scene[] = [
       {
         file: 'top.svg',
         title: 'etcdoc top: the disk of a member becomes slow and recovers',
-        size: { columns: 100, rows: 30 },
+        size: { columns: 100, rows: 36 },
         moment: 'incident',
         animation: ['healthy', 'end'],
+      },
+      {
+        file: 'top-log.svg',
+        title: "etcdoc top: etcd's log on the member that has a slow disk",
+        size: { columns: 120, rows: 18 },
+        moment: 'incident',
+        showsLog: true,
       },
     ],
   },
