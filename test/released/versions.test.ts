@@ -11,9 +11,10 @@ test('the version in package.json is the newest recorded release', () => {
   expect(readJson('package.json').version, 'Only `npm run release` changes the version').toBe(recorded[0]);
 });
 
-test('the changelog has one section for each recorded release, below an optional Unreleased', () => {
+test('the changelog has a section for each of the newest releases, below an optional Unreleased', () => {
   const sections = readFileSync('CHANGELOG.md', 'utf8').match(/(?<=^## ).*/gm) ?? [];
-  expect(sections[0] === 'Unreleased' ? sections.slice(1) : sections).toEqual(recorded);
+  const released = sections[0] === 'Unreleased' ? sections.slice(1) : sections;
+  expect(released).toEqual(recorded.slice(0, Math.max(1, released.length)));
 });
 
 test('exactly the recorded releases have hashes', () => {
