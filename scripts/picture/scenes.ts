@@ -79,7 +79,7 @@ export const scenes: readonly Scene[] = [
       {
         file: 'top.svg',
         title: 'etcdoc top: the disk of a member becomes slow and recovers',
-        size: { columns: 100, rows: 36 },
+        size: { columns: 110, rows: 40 },
         moment: 'incident',
         animation: ['healthy', 'end'],
       },

@@ -26,29 +26,27 @@ const rke2 = 'var/lib/rancher/rke2/server';
 const expectedOutput: readonly (readonly [command: RegExp, output: RegExp])[] = [
   [/npm run demo/, /cp-1 .*cp-2 .*cp-3 /],
   [/x64 demo/, /DEMO/],
-  [/drain-ready/, /kubectl drain cp-2 .*YES, cp-2 is safe to take down now; the leader moved from cp-2/],
+  [/drain-ready/, /kubectl drain cp-1 .*YES, cp-1 is safe to take down now; the leader moved from cp-1/],
   [/check --kubeconfig/, /^HEALTHY \(metrics only\): 3\/3 members up/],
   [/etcdoc check/, /^(HEALTHY|NOTICE): .*cp-1 follower ok .*cp-2 leader ok /],
   [/sudo install [^\n]*$/, /^$/],
   [/discover/, /found: RKE2/],
-  [/diagnose writers/, /kubelet +pods in web/],
   [/-o status/, /3\/3 up/],
   [/ top --kubeconfig|etcdoc$/, /cp-1 .*cp-2 .*cp-3 /],
 ];
 
 test.for(['README.md', 'docs/getting-started.md'])('the commands of %s run as printed', async (page, context) => {
   const { cluster, runBlock } = await startSite(context);
-  // The README shows what etcdoc does before it shows how to install it.
-  const isSetUp = (block: string) => /npm |sudo install/.test(block);
   const blocks = readCodeBlocks(page, 'sh');
-  for (const block of [...blocks.filter(isSetUp), ...blocks.filter((block) => !isSetUp(block))]) {
+  for (const block of blocks) {
     const [, output] = expectedOutput.find(([command]) => command.test(block)) ?? [];
     if (output === undefined) throw new Error(`add the expected output of: ${block}`);
+    const isDrain = block.includes('drain-ready');
     await retryUntilPassing(async () => {
-      await moveLeader(cluster, cluster.members[1] as LabMember);
+      await moveLeader(cluster, cluster.members[isDrain ? 0 : 1] as LabMember);
       expect(await runBlock(block), block).toEqual({ code: 0, text: expect.stringMatching(output) });
     });
-    if (block.includes('drain-ready')) expect((await waitForLeader(cluster)).name).not.toBe('cp-2');
+    if (isDrain) expect((await waitForLeader(cluster)).name).not.toBe('cp-1');
   }
 
   // The page's first check names the cause on a broken cluster.
