@@ -80,7 +80,7 @@ const panes: Readonly<Record<string, RegExp>> = {
   'reads and writes': /^reads |^(?:\[\d\] )?Writes /m,
   database: /^database |^(?:\[\d\] )?Database /m,
   'what happened': /^what happened|^events|\bEvents$|[=-] 7 EVENTS/m,
-  'what one may do': /take down/,
+  'what one may do': /^drain /m,
   'who led': /^leaders, last|^(?:\[9\] )?Leaders|[=-] 5 LEADER/m,
   'who writes': /^(?:who writes|writers|(?:\[0\] )?Top writers)$/m,
 };
