@@ -87,7 +87,7 @@ export function createLoadTracker(entries: EntryStore): LoadTracker {
 
   function trackWrites(burst: Burst, tick: TimelineTick): void {
     const runaway = getCause(tick, 'runaway-writer');
-    const activity = runaway ? undefined : detectActivity(tick.moment);
+    const activity = runaway ? undefined : detectActivity(tick.moment, burst);
     const kind = runaway ? 'runaway' : (activity?.kind ?? 'writes');
     writes = continueOrStart(kind, burst, tick);
     if (writes.kind === kind) {

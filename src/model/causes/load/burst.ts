@@ -69,18 +69,21 @@ function sumSentBytes({ members }: ClusterSample): number | undefined {
 }
 
 /** Returns undefined if the WAL is not being read, or if the writes match no known operation. */
-export function detectActivity(moment: Moment): KubernetesActivity | undefined {
+export function detectActivity(moment: Moment, burst: Burst): KubernetesActivity | undefined {
   const writers = deriveRecentWrites(moment)?.writers ?? [];
   const share = sumBy(writers, (writer) => (isWorkload(writer) ? writer.share : 0));
   if (share < minWorkloadShare) return undefined;
   const movesPods = writers.some(({ resource }) => resource === 'pods');
-  return movesPods ? (detectDrain(moment) ?? detectRollout(moment) ?? detectUncordon(moment)) : detectRollout(moment);
+  if (!movesPods) return detectRollout(moment, burst);
+  return detectDrain(moment) ?? detectRollout(moment, burst) ?? detectUncordon(moment);
 }
 
 /** If pods and their controllers have a smaller share of the writes, another client is causing the burst. */
 const minWorkloadShare = 0.1;
 /** Pods are evicted and replaced for some minutes after a node was cordoned or a rollout began. */
 const activeSeconds = 300;
+/** A rollout begins right after the change of its object, so an older change does not explain a burst. */
+const rolloutStartSeconds = 30;
 /** Pending pods are scheduled as soon as a node is uncordoned. */
 const uncordonSeconds = 60;
 
@@ -98,8 +101,9 @@ function detectDrain(moment: Moment): KubernetesActivity | undefined {
   return names.length === 0 ? undefined : { kind: 'drain', names, text: `drain of ${formatNodes(names)}` };
 }
 
-function detectRollout(moment: Moment): KubernetesActivity | undefined {
-  const writer = deriveWrites(moment, activeSeconds)?.writers.find(
+function detectRollout(moment: Moment, { since }: Burst): KubernetesActivity | undefined {
+  const seconds = Math.min(activeSeconds, (moment.at - since) / 1000 + rolloutStartSeconds);
+  const writer = deriveWrites(moment, seconds)?.writers.find(
     (candidate) => rolloutResources.has(candidate.resource) && !controllerWriters.has(candidate.writer),
   );
   if (!writer) return undefined;

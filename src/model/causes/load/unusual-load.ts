@@ -142,7 +142,7 @@ function explainBurst(context: CauseContext, kind: 'writes' | 'reads'): Possible
   const format = kind === 'writes' ? formatPerSecond : (bytes: number) => `${formatBytes(bytes)}B/s`;
   const factor = burst.factor === undefined ? '' : ` (${burst.factor}x the usual rate)`;
   const disk = findMaxReading(context.view.members, 'walFsyncP99');
-  const activity = kind === 'writes' ? detectActivity(context.moment)?.text : undefined;
+  const activity = kind === 'writes' ? detectActivity(context.moment, burst)?.text : undefined;
   const writer = kind === 'writes' && activity === undefined ? findMainWriter(context.moment) : undefined;
   const mainWriter = writer && `mostly ${describeWriteTarget(writer)}${writer.writer ? ` by ${writer.writer}` : ''}`;
   const name = capitalize(activity ?? (kind === 'writes' ? 'write burst' : 'read burst'));
