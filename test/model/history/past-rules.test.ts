@@ -71,6 +71,11 @@ test.each<[string, PastSample, string[]]>([
     logged([100, 'start'], [99, 'vote', undefined, 3], [99, 'leader', a, 3]),
     ['c started 100.0'],
   ],
+  [
+    'a first start after an earlier run, as when the data was lost',
+    logged([300, 'start'], [100, 'start']),
+    ['c unobserved 100.0..100.0 restarted 100.0', 'c started 300.0'],
+  ],
   ['the leader of term 2', logged([99, 'vote', undefined, 2], [99, 'leader', a, 2]), []],
   ['a leader that wins again', logged([200, 'leader', a, term - 1], [100, 'leader', a, term]), ['election 100.0 a>a']],
   ['a handover', logged(...handover), ['election 99.9 b>a transfer']],

@@ -43,10 +43,13 @@ function isAnnouncementOf(from: number, at: number, next: PastStart | undefined)
   return at >= from || (at >= from - walClockErrorMs && next === undefined);
 }
 
+/** A member that has lost its data logs a first start again, so an earlier start in the log also proves a restart. */
 function listLoggedStarts({ log }: PastSample): readonly PastStart[] {
   const events = (log?.events ?? []).filter(({ kind }) => kind === 'start' || kind === 'restart');
   return events.flatMap(({ kind, at }, index) =>
-    kind === 'start' ? { at, isRestart: events[index + 1]?.kind === 'restart', source: 'log' as const } : [],
+    kind === 'start'
+      ? { at, isRestart: index > 0 || events[index + 1]?.kind === 'restart', source: 'log' as const }
+      : [],
   );
 }
 
