@@ -126,7 +126,9 @@ export function toBlockedSignal(view: ClusterView, drain: DrainAssessment): Main
   const text = `Keep ${names} up${detail}.`;
   // The reason outlasts the names, because nobody waits without one.
   const shorter = [`Keep all nodes up${detail}.`, `${capitalize(brief, labels)}.`, keepAll];
-  return { word: isTransient || secondsLeft !== undefined ? 'WAIT' : 'STOP', answer: drain.answer, text, shorter };
+  // Another run that holds the lock is not a problem, and it finishes by itself.
+  const answer = isTransient && blockers[0]?.id === 'lock' ? 'wait' : drain.answer;
+  return { word: isTransient || secondsLeft !== undefined ? 'WAIT' : 'STOP', answer, text, shorter };
 }
 
 /** Names no successor, because the best candidate changes from sample to sample. */

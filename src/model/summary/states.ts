@@ -293,8 +293,8 @@ function describeServiceAndTolerance(view: ClusterView): string {
 function describeMissingVoters(view: ClusterView): string {
   const clauses = listMissingVoters(view).map((member) => {
     if (isRebooting(view, member)) return `${member.label} is ${describePlannedStop(view, member)}`;
-    // Either the member or the leader may be at fault.
-    if (seesLeader(member.sample) === false && view.leader.name)
+    // The member or the leader can be at fault. A member that is elected during a poll still reports no leader.
+    if (seesLeader(member.sample) === false && view.leader.name && view.leader.id !== member.id)
       return `${member.label} has lost contact with the leader ${view.leader.name}`;
     return `${member.label} ${findVoterProblem(member)?.text ?? 'is not healthy'}`;
   });

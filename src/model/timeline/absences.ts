@@ -14,6 +14,7 @@ export function listAbsences(moment: Moment, { members, gaps }: Observations): r
     const rebooted = listBootReports(moment, memberId, member).map((at) => findReboot(episodes, at));
     return episodes.flatMap((episode) => {
       const { kind, start, end, lastSeenAt, wasLeader, wasPlanned, source } = episode;
+      const wasRemoved = end === undefined && member.endedAt !== undefined;
       const absence: MemberAbsence = {
         id: `${memberId} ${start.sampleNumber} ${kind === 'cut-off' || kind === 'isolated' ? kind : 'away'}`,
         memberId,
@@ -21,9 +22,10 @@ export function listAbsences(moment: Moment, { members, gaps }: Observations): r
         state: nameState(episode),
         at: start.at,
         endedAt: end?.at ?? member.endedAt,
-        isPartial: lastSeenAt === undefined || (end === undefined && member.endedAt !== undefined),
+        isPartial: lastSeenAt === undefined || wasRemoved,
         restarts: episode.restarts.filter(({ isFirstSighting }) => !isFirstSighting),
         hasRebooted: rebooted.includes(episode),
+        wasRemoved,
         wasLeader,
         wasPlanned,
         source,

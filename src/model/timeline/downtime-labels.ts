@@ -54,7 +54,7 @@ function nameStates(absences: readonly MemberAbsence[]): string {
 
 function describeMember(group: DowntimeGroup, moment: Moment): EntryLabel {
   const { absences, elections } = group;
-  const { name, state, endedAt, wasPlanned, restarts } = absences.at(-1) as MemberAbsence;
+  const { name, state, endedAt, wasPlanned, wasRemoved, restarts } = absences.at(-1) as MemberAbsence;
   if (endedAt === undefined) return buildLabel(`${name} ${state}`, []);
   const restart = nameRestarts(absences);
   const title = `${name} ${restart ?? `was ${nameStates(absences)}`}`;
@@ -70,7 +70,8 @@ function describeMember(group: DowntimeGroup, moment: Moment): EntryLabel {
   const leader = elections.at(-1)?.to.value.name;
   const text = isSingle && leader && leader !== name ? `${label.text}; leader moved to ${leader}` : label.text;
   let recap = `${title} for ${length ?? 'a moment'}, until`;
-  if (!isSingle || restarts.length > 1) recap = `${title}, last`;
+  if (wasRemoved) recap = `${title}, and was removed`;
+  else if (!isSingle || restarts.length > 1) recap = `${title}, last`;
   else if (restart) recap = length ? `${name} was down for ${length}, and ${restart}` : title;
   return {
     text,

@@ -198,5 +198,6 @@ function isDelayed({ explains }: Cause, view: TimelineTick['view']): boolean {
 /** In a single-member cluster, a reboot and an outage are the same event. */
 const isSingleMember = ({ view }: TimelineTick): boolean => view.members.length === 1;
 
+/** A planned stop without a cordon has no maintenance entry, so it joins the entry of the member's absence. */
 const getTopic = ({ cause }: Cause): string =>
-  findCauseDefinition({ cause })?.reportsDowntime ? downtimeTopic : cause;
+  cause === 'planned-reboot' || findCauseDefinition({ cause })?.reportsDowntime ? downtimeTopic : cause;

@@ -83,6 +83,8 @@ export type MemberAbsence = ObservedSpan &
     readonly state: 'down' | 'unreachable' | 'unresponsive' | 'cut off' | 'without a leader';
     /** The member's node reported a new boot ID. */
     readonly hasRebooted: boolean;
+    /** The member left the member list instead of coming back. */
+    readonly wasRemoved: boolean;
   };
 
 /** Beyond this count, the oldest finished entry is dropped. */

@@ -13,6 +13,17 @@ const formatLine = (view: ClusterView) => `${getDiagnosis(view).badge.label} ${g
 const healthy = 'HEALTHY 3/3 members up. Tolerates 1 failure.';
 const leaderless = { status: { leaderId: undefined } };
 
+test('a member that was removed while it was down is not said to be back', () => {
+  const view = simulateView(70, (at) => ({ d: at < 20 ? {} : at < 60 ? 'down' : 'gone' }));
+  expect(getDiagnosis(view).headline).toBe('3/3 members up. d was down, and was removed 10s ago.');
+});
+
+test('a member that is elected during a poll has not lost contact with itself', () => {
+  const view = simulateView(20, (at) => (at < 20 ? {} : { a: leaderless }));
+  expect(view.leader.name).toBe('a');
+  expect(formatLine(view)).toBe('AT RISK a sees no leader.');
+});
+
 describe('the ranking', () => {
   test('has no cycle, and puts each cause above those that it outranks', () => {
     const rank = (id: CauseId) => rankCause(id, { severity: 'warning', confidence: 'high' });

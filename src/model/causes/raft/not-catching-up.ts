@@ -56,7 +56,7 @@ function explainDelay(context: CauseContext, member: MemberView, leader: MemberV
       evidence: [`${leader.label} is sending it a snapshot`],
       steps: ['Wait until it has caught up', logs],
     };
-  const brief = `${isLearner(member.sample) ? 'Learner ' : ''}${member.label} is not catching up`;
+  const brief = `${isLearner(member.sample) ? 'Learner ' : ''}${member.label} has not caught up`;
   return {
     confidence: 'medium',
     headline: `${brief}.`,

@@ -15,7 +15,7 @@ test.each([
   ['snapshot-loop', /needs a snapshot of 19M, but sending it keeps failing/, /proxy or tunnel/, /firewall/],
   ['login-per-request', /^m1 is busy with password logins/, /reuse the token/, /slow disk|network/],
   ['quota-differs', /smaller quota \(32M\).* is full/, /--quota-backend-bytes=134217728/, /rescue/],
-  ['learner-gets-no-entry', /^Learner m4 is not catching up\.$/, /logs/, /powered off|Kill|up: .*MTU/],
+  ['learner-gets-no-entry', /^Learner m4 has not caught up\.$/, /logs/, /powered off|Kill|up: .*MTU/],
   [
     'disk-stalls',
     /^m1 works now, but its fsync stalled 3 times, most recently/,

@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
 import { sampleCluster, startTimeMs, toMemberId } from '../../../../lab/samples/samples.ts';
 import { createNotifier } from '../../../../src/model/alerts/notifier.ts';
+import { getDrain } from '../../../../src/model/maintenance/can-drain.ts';
+import { toBlockedSignal } from '../../../../src/model/maintenance/signal.ts';
 import { createMonitor } from '../../../../src/model/monitor.ts';
 import type { MaintenanceLock } from '../../../../src/model/sample/lock-sample.ts';
 import { getDiagnosis } from '../../../../src/model/summary/diagnosis.ts';
@@ -32,13 +34,25 @@ function watchStop(last: number, { lockedAt = 30, releasedAt = Infinity, lock, i
     const alerts = notifier.update(view, sample.mono);
     if (alerts.some(({ alert }) => alert.key === `member-down ${toMemberId('c')}`)) firedAt ??= seconds;
   }
-  return { firedAt, firing: notifier.firing, diagnosis: getDiagnosis(monitor.latest ?? expect.fail()) };
+  const view = monitor.latest ?? expect.fail();
+  return { firedAt, firing: notifier.firing, view, diagnosis: getDiagnosis(view) };
 }
 
 test('a member that stops while it holds the maintenance lock raises no alert', () => {
   const { firing, firedAt, diagnosis } = watchStop(210);
   expect([firing, firedAt]).toEqual([[], undefined]);
   expect([diagnosis.headline, diagnosis.goOn?.word]).toEqual(['c has been down as planned for 2m30s.', 'WAIT']);
+});
+
+test('a planned stop has one row in Events', () => {
+  const { timeline = [] } = watchStop(210).view;
+  expect(timeline.filter(({ kind }) => kind === 'incident').map(({ short }) => short)).toEqual(['c down']);
+});
+
+test('a run that holds the lock is a reason to wait, not a problem', () => {
+  const { view } = watchStop(45, { lock: { phase: 'running' } });
+  const signal = toBlockedSignal(view, getDrain(view, view.members[1] ?? expect.fail()));
+  expect(signal).toMatchObject({ answer: 'wait', text: expect.stringContaining('is running on host c') });
 });
 
 test.each<[string, Scene, number]>([
