@@ -90,6 +90,11 @@ test.each<[string, PastSample, string[]]>([
     ['election 100.0 ?>?', 'outage 109.0..100.0 election isPartial'],
   ],
   [
+    'a pause and an election while a node is cordoned',
+    written([110, 100], { kind: 'cordon', node: 'a', age: 130 }, election(110)),
+    ['election 100.0 ?>?'],
+  ],
+  [
     'a pause that ends with a handover',
     { ...logged(...handover), ...written([110, 100], election(110)) },
     ['election 99.9 b>a transfer'],

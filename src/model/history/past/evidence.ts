@@ -1,5 +1,5 @@
 import type { LogEvent, PastSample } from '../../sample/past-sample.ts';
-import type { ClusterSample } from '../../sample/sample.ts';
+import type { ClusterSample, MemberSample } from '../../sample/sample.ts';
 import type { WalClock, WallSpan } from './wal-clock.ts';
 
 /** The source of an event from before the first sample. */
@@ -70,4 +70,10 @@ function omitBriefLeaders(logged: readonly LogEvent[]): readonly LogEvent[] {
     isStarting = lostAt - at <= minLeadershipMs;
     return !isStarting;
   });
+}
+
+export function wasCordonedAt(at: number, { node, name }: MemberSample, facts: PastSample): boolean {
+  if (node?.cordoned && (node.cordonedAt ?? Infinity) <= at) return true;
+  const own = (facts.wal?.events ?? []).filter((event) => event.node === (node?.name ?? name));
+  return own.findLast((event) => event.at <= at && event.kind !== 'reboot')?.kind === 'cordon';
 }

@@ -3,7 +3,7 @@ import { timings } from '../../core/timings.ts';
 import { getQuorumSize, isLearner } from '../../sample/access.ts';
 import type { PastAbsence } from './absences.ts';
 import type { PastElection } from './elections.ts';
-import type { LeaderlessSpan, PastEvidence, PastSource } from './evidence.ts';
+import { type LeaderlessSpan, type PastEvidence, type PastSource, wasCordonedAt } from './evidence.ts';
 import { listPastStarts } from './restarts.ts';
 import { measureOverlapMs, type WallSpan, walClockErrorMs } from './wal-clock.ts';
 
@@ -123,12 +123,14 @@ function haveMostRestarted(
 /** Without other evidence, a longer gap around an election is not a failover: its writers could have stopped. */
 const maxFailoverGapMs = 2 * failoverMs;
 
-function explainGap(gap: WallSpan, { elections, absences }: OutageEvidence): PastOutage | undefined {
+function explainGap(gap: WallSpan, { elections, absences, sample, facts }: OutageEvidence): PastOutage | undefined {
   const election = elections.find(({ walAt }) => walAt === gap.to);
   if (election === undefined || election.kind === 'transfer') return undefined;
   if (haveMostRestarted({ ...gap, to: gap.to + walClockErrorMs }, absences))
     return { ...gap, reason: 'quorum-lost', isPartial: true, source: 'wal' };
   const isSoleVoter = absences.length === 1;
+  // During a maintenance, the election can be a transfer, and the writers stop with their node.
+  if (!isSoleVoter && sample.members.some((member) => wasCordonedAt(gap.from, member, facts))) return undefined;
   return isSoleVoter || gap.to - gap.from <= maxFailoverGapMs
     ? { ...gap, reason: 'election', isPartial: true, source: 'wal' }
     : undefined;

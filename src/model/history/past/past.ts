@@ -9,7 +9,13 @@ import type { SampleTime, ValueChange } from '../store/value-changes.ts';
 import type { WritesState } from '../write-availability.ts';
 import { addRestarts, listLostConnections, listOwnAbsences, type PastAbsence, toOwnAbsence } from './absences.ts';
 import { listPastElections, type PastElection } from './elections.ts';
-import { type LeaderlessSpan, listLeaderlessSpans, type PastEvidence, type PastSource } from './evidence.ts';
+import {
+  type LeaderlessSpan,
+  listLeaderlessSpans,
+  type PastEvidence,
+  type PastSource,
+  wasCordonedAt,
+} from './evidence.ts';
 import { findLeaderlessScope, type LeaderlessScope, listPastOutages, type PastOutage } from './outages.ts';
 import { listPastStarts } from './restarts.ts';
 import { createWalClock, measureOverlapMs, type WalClock } from './wal-clock.ts';
@@ -153,7 +159,7 @@ function toEpisode(absence: PastAbsence, previous: PastAbsence | undefined, cont
     end,
     lastSeenAt: isPartial ? undefined : from,
     wasLeader: elections.some(({ at, fromId }) => fromId === member.id && at > from - marginMs && at < to + marginMs),
-    wasPlanned: wasCordonedAt(from, context),
+    wasPlanned: wasCordonedAt(from, member, context.facts),
     outcome: decideOutcome(starts.length, kind === 'port-closed'),
     exits: starts.map((at, index) => {
       const [endedAt, startedAt] = [index === 0 ? Math.min(from, at) : at, earlierStarts[index]];
@@ -162,12 +168,6 @@ function toEpisode(absence: PastAbsence, previous: PastAbsence | undefined, cont
     restarts: starts.map((at) => ({ ...toTime(Math.min(at, to)), after: from, isFirstSighting: false })),
     source,
   };
-}
-
-function wasCordonedAt(at: number, { member: { node, name }, facts }: EpisodeContext): boolean {
-  if (node?.cordoned && (node.cordonedAt ?? Infinity) <= at) return true;
-  const own = (facts.wal?.events ?? []).filter((event) => event.node === (node?.name ?? name));
-  return own.findLast((event) => event.at <= at && event.kind !== 'reboot')?.kind === 'cordon';
 }
 
 /** The ID and the name of a leader are empty if no source has them. */
