@@ -59,13 +59,13 @@ const moments: readonly (readonly [
 
 /** The headline expected for each operation, which etcdoc identifies from its writes. */
 const operations: readonly (readonly [utc: string, said: RegExp])[] = [
-  ['06:43:20', /^Drain of w-01: no impact\. Writes at \d+\/s /],
-  ['06:43:40', /^Drain of w-01 and w-02: no impact\. Writes at \d+\/s /],
+  ['06:43:20', /^Drain of w-01: no alerts\. Writes at \d+\/s /],
+  ['06:43:40', /^Drain of w-01 and w-02: no alerts\. Writes at \d+\/s /],
   ['06:49:30', /^label-sync writes configmaps in \w+ and \w+ at 50\/s: \d\d% of all writes, \d+M\/min\.$/],
   ['06:54:50', /^label-sync writes configmaps in \w+ and \w+ at \d+\/s: /],
-  ['06:55:55', /^Drain of 5 nodes: no impact\. Writes /],
-  ['06:56:30', /^Rollout of deployments in \d namespaces: no impact\. Writes /],
-  ['07:27:45', /^Drain of w-01, w-02 and w-03: no impact\. Writes /],
+  ['06:55:55', /^Drain of 5 nodes: no alerts\. Writes /],
+  ['06:56:30', /^Rollout of deployments in \d namespaces: no alerts\. Writes /],
+  ['07:27:45', /^Drain of w-01, w-02 and w-03: no alerts\. Writes /],
 ];
 
 /** Time ranges without a fault, in which nothing above info must be reported. */
@@ -171,12 +171,12 @@ describe('the timeline', () => {
     ['06:26', '06:35', []],
     ['06:35', '06:36', ['clients gone: no watchers, no writes']],
     ['06:39', '06:43', []],
-    ['06:43', '06:45', ['w-01, w-02 and w-03 drained: no impact, 98 writes/s, 44x the usual rate']],
+    ['06:43', '06:45', ['w-01, w-02 and w-03 drained: no alerts, 98 writes/s, 44x the usual rate']],
     ['06:45', '06:48', ['etcd restarted on cp-2: down 52s, writes continued']],
     ['06:48', '06:51', ['runaway writer label-sync: 53 writes/s']],
-    ['06:51', '06:52', ['read burst: no impact, 7.8MB/s']],
+    ['06:51', '06:52', ['read burst: no alerts, 7.8MB/s']],
     ['06:54:10', '06:55', ['runaway writer label-sync: 185 writes/s']],
-    ['06:55:40', '06:57', ['5 nodes drained: no impact, 134 writes/s', 'deployments rolled out in 4 namespaces']],
+    ['06:55:40', '06:57', ['5 nodes drained: no alerts, 134 writes/s', 'deployments rolled out in 4 namespaces']],
     ['06:57', '07:03', []],
     ['07:13', '07:15', ['cp-3 restarted: down 32s', 'quorum lost for 24s; cp-2 down 26s, cp-3 down 32s']],
     ['07:15', '07:25', ['cp-3 restarted: down 56s', 'quorum lost for 52s; cp-2 down 54s, cp-3 down 56s']],

@@ -184,19 +184,19 @@ function endLoad(load: Load): void {
   load.entry.label = describeLoadEntry(load);
 }
 
-/** "w-01 and w-02 drained: no impact, 70 writes/s, 30x the usual rate" */
+/** "w-01 and w-02 drained: no alerts, 70 writes/s, 30x the usual rate" */
 function describeLoadEntry(load: Load): EntryLabel {
   const { kind, peak, writer } = load;
   const [short, title = short] = titles[kind](load);
   if (peak === undefined) return { short, text: title };
   const size = kind === 'reads' ? `${formatBytes(peak.rate)}B/s` : `${formatCount(peak.rate)} writes/s`;
   const times = peak.factor === undefined ? '' : `, ${peak.factor}x the usual rate`;
-  const isHarmless = !load.hadIncident && kind !== 'runaway';
+  const isQuiet = !load.hadIncident && kind !== 'runaway';
   const written = writer && (kind === 'writes' || kind === 'runaway') ? `; mostly ${describeWriteTarget(writer)}` : '';
   // The verdict comes first, so that every shorter form keeps it.
-  const verdict = isHarmless ? 'no impact, ' : '';
+  const verdict = isQuiet ? 'no alerts, ' : '';
   const main = `${title}: ${verdict}${size}`;
-  const shortest = isHarmless ? [`${title}: no impact`, `${short}: no impact`] : [];
+  const shortest = isQuiet ? [`${title}: no alerts`, `${short}: no alerts`] : [];
   return { short, text: main + times + written, shorter: [main + times, main, ...shortest] };
 }
 

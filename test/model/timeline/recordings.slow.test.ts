@@ -12,9 +12,9 @@ describe('a maintenance of two nodes of a real Kubernetes', () => {
   test('has five timeline entries', () => {
     expect(monitor.latest?.timeline?.map(formatTimelineLine)).toEqual([
       '19:07:58 etcd restarted on cp-1: down 44s; leader moved to cp-3',
-      '19:07:28 deployments rolled out in 4 namespaces: no impact, 106 writes/s, 46x the usual rate',
+      '19:07:28 deployments rolled out in 4 namespaces: no alerts, 106 writes/s, 46x the usual rate',
       '19:06:04 etcd restarted on cp-2: down 50s, writes continued',
-      '19:05:03 w-01 and w-02 drained: no impact, 70 writes/s, 30x the usual rate',
+      '19:05:03 w-01 and w-02 drained: no alerts, 70 writes/s, 30x the usual rate',
       '19:03:45 etcdoc started: 3 members, interval 2s',
     ]);
     expect(listTimeline(monitor.latest).map(({ severity }) => severity)).toEqual(['info', 'info', 'info', 'info']);

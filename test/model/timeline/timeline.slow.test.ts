@@ -148,7 +148,7 @@ test('an uncordon followed by pod starts reports the write rate', () => {
     const nodes = [{ name: 'w-01', state: second < 60 ? 'cordoned' : 'open' } as const];
     return { ...makeUniformSample(second, { status: { revision } }), writes: makeWrites(writers, { nodes }) };
   });
-  expect(formatTimeline(view)).toEqual(['info: w-01 uncordoned: no impact, 50 writes/s, 25x the usual rate']);
+  expect(formatTimeline(view)).toEqual(['info: w-01 uncordoned: no alerts, 50 writes/s, 25x the usual rate']);
   expect(listTimeline(view)).toMatchObject([{ at: startTimeMs + 60_000, endedAt: startTimeMs + 80_000 }]);
 });
 

@@ -70,8 +70,8 @@ describe('an ongoing entry', () => {
 
 describe('a line', () => {
   const short = 'w-01 and w-02 drained';
-  const medium = `${short}: 70 writes/s; no impact`;
-  const text = `${short}: 70 writes/s, 30x the usual rate; no impact`;
+  const medium = `${short}: 70 writes/s; no alerts`;
+  const text = `${short}: 70 writes/s, 30x the usual rate; no alerts`;
 
   test.each([
     [40, short],

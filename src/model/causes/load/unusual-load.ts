@@ -153,7 +153,7 @@ function explainBurst(context: CauseContext, kind: 'writes' | 'reads'): Possible
     support: [],
     confidence: 'high',
     // The verdict comes first, because a narrow screen drops sentences from the end.
-    headline: `${name}${hasWarnings(context) ? '' : ': no impact'}. ${stats}${mainWriter ? `, ${mainWriter}` : ''}.${fsync}`,
+    headline: `${name}${hasWarnings(context) ? '' : ': no alerts'}. ${stats}${mainWriter ? `, ${mainWriter}` : ''}.${fsync}`,
     since,
     evidence: [describeRateChange(rate, format), disk && `WAL fsync p99 ${formatSeconds(disk.value)} at most`],
     steps: ['No action is needed during a drain, rollout or backup. Otherwise find the client'],
