@@ -30,7 +30,7 @@ COPY --from=build /image/ /
 LABEL org.opencontainers.image.title="etcdoc" \
       org.opencontainers.image.description="top for etcd: a live monitor, health check and daemon for etcd clusters" \
       org.opencontainers.image.licenses="Apache-2.0" \
-      org.opencontainers.image.version="0.19.0"
+      org.opencontainers.image.version="0.20.0"
 # kubectl exec and docker exec pass no locale, and without one the screen falls back to ASCII.
 ENV LANG=C.UTF-8
 USER 65532:65532

@@ -3,7 +3,7 @@
 name: etcdoc
 services:
   etcdoc:
-    image: etcdoc:0.19.0
+    image: etcdoc:0.20.0
     build: .
     command: ["serve"]
     restart: unless-stopped

@@ -63,7 +63,7 @@ metadata:
   namespace: kube-system
   labels:
     app.kubernetes.io/name: etcdoc
-    app.kubernetes.io/version: 0.19.0
+    app.kubernetes.io/version: 0.20.0
 spec:
   selector:
     matchLabels:
@@ -76,7 +76,7 @@ spec:
     metadata:
       labels:
         app.kubernetes.io/name: etcdoc
-        app.kubernetes.io/version: 0.19.0
+        app.kubernetes.io/version: 0.20.0
     spec:
       serviceAccountName: etcdoc
       automountServiceAccountToken: false
@@ -113,7 +113,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: etcdoc
-          image: etcdoc:0.19.0
+          image: etcdoc:0.20.0
           imagePullPolicy: IfNotPresent
           args: [serve, --config, /etc/etcdoc/config.yaml]
           env:

@@ -5,7 +5,7 @@ metadata:
   namespace: kube-system
   labels:
     app.kubernetes.io/name: etcdoc-defrag
-    app.kubernetes.io/version: 0.19.0
+    app.kubernetes.io/version: 0.20.0
 spec:
   # Runs early on weekdays, when load is low and someone will notice a failure soon. Most runs defragment nothing (see
   # the rule below). The time zone is that of kube-controller-manager, often UTC, unless you set `timeZone`.
@@ -31,7 +31,7 @@ spec:
           # This name differs from the DaemonSet's, so that the Service does not select this pod.
           labels:
             app.kubernetes.io/name: etcdoc-defrag
-            app.kubernetes.io/version: 0.19.0
+            app.kubernetes.io/version: 0.20.0
         spec:
           restartPolicy: Never
           serviceAccountName: etcdoc-defrag
@@ -76,7 +76,7 @@ spec:
               type: RuntimeDefault
           containers:
             - name: etcdoc
-              image: etcdoc:0.19.0
+              image: etcdoc:0.20.0
               imagePullPolicy: IfNotPresent
               args:
                 - defrag

@@ -1,8 +1,0 @@
-# K3s with embedded etcd. Uses the API server's client certificate. For a custom data-dir, edit files.yaml.
-# K3s defragments a member at startup, so this job is for servers that run for months without a restart.
-apiVersion: kustomize.config.k8s.io/v1beta1
-kind: Kustomization
-resources:
-  - ../base
-patches:
-  - path: files.yaml
