@@ -15,41 +15,16 @@ const withOwnFiles = ['0.19.0', '0.18.0', '0.17.0', '0.16.0', '0.15.4', '0.8.0']
 /** Each entry breaks something that users rely on, so it needs an upgrade step in the changelog. */
 export const exceptions: readonly Exception[] = [
   {
-    releases: ['0.19.0'],
-    part: 'command line',
-    removed: /^commands \/ defrag \/ flags \/ --compaction: true unless given$/,
-    reason: 'defrag deleted all history without being asked to. --compaction still does that.',
-  },
-  {
-    releases: ['0.19.0'],
-    part: 'command line',
-    removed:
-      /^(?:commands|completion \/ \w+) \/ inspect \/ (?:flags \/ )?-*(?:f|follow|key|prefix|kind|writer|from|to|limit)\b/,
-    reason: 'inspect --follow was a second, poorer form of entries --follow.',
-  },
-  {
-    releases: ['0.19.0'],
-    part: 'manifests',
-    removed: /^names \/ manifests\/with-certs\/(?:k3s|rke2)\/kustomization.yaml \/ patches\.target\./,
-    reason: 'These patches removed a selector that made kubectl warn. The DaemonSet no longer has it.',
-  },
-  ...(['schema', 'printed', 'own files'] as const).map((part) => ({
-    releases: part === 'own files' ? withOwnFiles : ['0.19.0'],
-    part,
+    releases: withOwnFiles,
+    part: 'own files',
     removed: /\.formerNameOf\b|\.cause: planned-restart$|\.readings\.(?:\w+\.)?reason\b/,
     reason: 'A restart was reported twice, and `unknown` had another reason than the real one.',
-  })),
+  },
   {
     releases: [...withOwnFiles, '0.1.0+bc3dece'],
     part: 'recordings',
     removed: / cause planned-restart$/,
     reason: 'This was a duplicate of the cause restart.',
-  },
-  {
-    releases: ['0.19.0'],
-    part: 'printed',
-    removed: /^top -o csv \/ \d+ /,
-    reason: 'Related columns are now next to each other. The part "own files" compares their names.',
   },
   {
     releases: ['0.16.0', '0.15.4', '0.8.0', '0.1.0+0e779bd', '0.1.0+bc3dece'],
