@@ -50,10 +50,7 @@ const variants: readonly Project[] = [
     ...fiveWorkers,
     // The live tests of `npm test`. They need one etcd of any release, and neither root nor other tools.
     name: 'smoke',
-    include: [
-      'test/{actions/single-actions,cli/cluster,collector/members}.live.test.ts',
-      'test/{scenarios/crash,terminal/cluster/healthy}.live.test.ts',
-    ],
+    include: ['test/{collector/members,scenarios/crash,terminal/cluster/healthy}.live.test.ts'],
     env: { ETCDOC_TESTED_PROGRAM: 'node' },
   },
   {
@@ -76,7 +73,9 @@ const variants: readonly Project[] = [
     ...fiveWorkers,
     // The Node.js bundle in place of the executable.
     name: 'node',
-    include: ['test/{cli/program,cli/terminal,daemon/serve,terminal/suspend}.live.test.ts'],
+    include: [
+      'test/{actions/single-actions,cli/cluster,cli/program,cli/terminal,daemon/serve,terminal/suspend}.live.test.ts',
+    ],
     env: { ETCDOC_TESTED_PROGRAM: 'node' },
   },
   {
