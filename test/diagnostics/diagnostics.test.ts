@@ -1,6 +1,8 @@
+import { setImmediate } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import { countRoundTrips, makePage, toMemberId } from '../../lab/samples/samples.ts';
 import { makeHealthyView, makeLatestView } from '../../lab/samples/views.ts';
+import type { EtcdClient } from '../../src/collector/transport/grpc/etcd-client.ts';
 import { defragPlanDiagnostic } from '../../src/diagnostics/defrag-plan.ts';
 import { diagnostics } from '../../src/diagnostics/diagnostics.ts';
 import { hashKvDiagnostic } from '../../src/diagnostics/hashkv.ts';
@@ -122,6 +124,19 @@ describe('hashkv', () => {
     const { result } = await runToCompletion(hashKvDiagnostic, context);
     expect(context.hashedRevisions).toEqual([97n, 97n, 97n]);
     expect(result).toMatchObject({ verdict: 'ok', summary: '3 members have the same hash at revision 97' });
+  });
+
+  test('asks one member at a time', async () => {
+    const context = makeFakeContext(view);
+    const steps: string[] = [];
+    const hashKv: EtcdClient['hashKv'] = async (hashRevision) => {
+      steps.push('start');
+      await setImmediate();
+      steps.push('end');
+      return { hash: 7, hashRevision, compactRevision: 0n };
+    };
+    await runToCompletion(hashKvDiagnostic, { ...context, client: (id) => ({ ...context.client(id), hashKv }) });
+    expect(steps).toEqual(['start', 'end', 'start', 'end', 'start', 'end']);
   });
 
   test('is critical when hashes differ', async () => {

@@ -14,6 +14,7 @@ import type { KeyValue, Member, StatusResponse, WatchResponse } from './gen/etcd
 import type { GrpcCall } from './grpc-call.ts';
 import { createMemberCaller, type MemberCaller, type MemberContext } from './member-caller.ts';
 import { type Responder, toHexId, toResponder } from './responder.ts';
+import { isCompacted } from './rpc-errors.ts';
 import { type KeyRange, type RangeRequest, rpcs } from './rpcs.ts';
 
 /** An entry of the member list. The ID is lowercase hex. */
@@ -42,6 +43,17 @@ export function createEtcdClient(endpoint: string, context: MemberContext) {
   const caller = createMemberCaller(endpoint, context);
   const { link, send, sendToMember, close } = caller;
   let readCount = 0;
+  const hasRevision = async (revision: bigint, deadlineMs: number, signal?: AbortSignal): Promise<boolean> => {
+    if (revision < 1n) return false;
+    const request = { key: healthKey, limit: 1n, serializable: true, want: 'keys', revision } as const;
+    try {
+      await sendToMember(rpcs.range(request), deadlineMs, signal);
+      return true;
+    } catch (error) {
+      if (isCompacted(error)) return false;
+      throw error;
+    }
+  };
   return {
     endpoint,
     /** Hedged, because Status decides whether a member is up and must not depend on one connection. */
@@ -144,8 +156,12 @@ export function createEtcdClient(endpoint: string, context: MemberContext) {
       });
       await sendToMember(snapshot, idleTimeoutMs, signal);
     },
-    /** Revision 0 is the latest. */
-    hashKv: async (revision: bigint, deadlineMs: number, signal?: AbortSignal) => {
+    /**
+     * Makes the member hash its database now, which blocks its clients meanwhile. For a revision that it has compacted,
+     * etcd fails or returns the hash that it cached at the compaction, so the latest revision is hashed instead.
+     */
+    hashKv: async (wanted: bigint, deadlineMs: number, signal?: AbortSignal) => {
+      const revision = (await hasRevision(wanted - 1n, deadlineMs, signal)) ? wanted : latestRevision;
       const { message } = await sendToMember(rpcs.hashKV(revision), deadlineMs, signal);
       const { hash, compactRevision, header } = message;
       // Before 3.6, only the header shows which revision was the latest.
@@ -179,6 +195,7 @@ function toWrites({ events, canceled, cancelReason }: WatchResponse): readonly K
 }
 
 const healthKey = new TextEncoder().encode('health');
+const latestRevision = 0n;
 
 function toStatusSample(response: StatusResponse, rttSeconds: number, connectedMono: number | undefined): StatusSample {
   return {
