@@ -132,10 +132,6 @@ export function planSnapshot(view: ClusterView, file: string | undefined, overwr
       },
     ],
     cautions:
-      others.length === 0
-        ? []
-        : [
-            `The voters first hash their data. If ${source.label} does not agree with a majority, another member is used.`,
-          ],
+      others.length === 0 ? [] : [`If ${source.label} is behind or holds different data, another member is used.`],
   };
 }

@@ -3,14 +3,13 @@ import { isPresent } from '../../model/core/step.ts';
 import { waitAtMost } from '../../system/deadline.ts';
 import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
 import { formatBytes, formatRatio, formatSeconds } from '../../util/format.ts';
-import { formatRfc3339 } from '../../util/time.ts';
 import { type RunStep, type StepContext, toProgress } from '../action-context.ts';
 import type { SnapshotStep } from '../model/plan.ts';
 import { type SavedSnapshot, type SaveOptions, saveSnapshot, sendSnapshot } from '../snapshot-transfer.ts';
 import { chooseSource } from './snapshot-source.ts';
 
 export const runSnapshotStep: RunStep<SnapshotStep> = async function* (planned, context) {
-  const { member, unconfirmedReason, mismatch } = yield* chooseSource([planned.member, ...planned.fallbacks], context);
+  const { member, unconfirmedReason, remark } = yield* chooseSource([planned.member, ...planned.fallbacks], context);
   const step = { ...planned, member, ...(unconfirmedReason !== undefined && (await avoidReplacing(planned))) };
   const destination = step.file ?? 'standard output';
   let progress = `requesting it from ${member.label}`;
@@ -30,7 +29,7 @@ export const runSnapshotStep: RunStep<SnapshotStep> = async function* (planned, 
   const remarks = [
     unconfirmedReason && `it could not be confirmed, because ${unconfirmedReason}`,
     step.file !== planned.file && `${planned.file} was not replaced`,
-    mismatch,
+    remark,
   ].filter(isPresent);
   return {
     step,
@@ -40,11 +39,13 @@ export const runSnapshotStep: RunStep<SnapshotStep> = async function* (planned, 
   };
 };
 
-/** The existing file can be newer or more correct than an unconfirmed copy, so that copy gets a name of its own. */
+/**
+ * The existing file can be newer or more correct than an unconfirmed copy, so that copy gets a name of its own. The name
+ * is fixed, so that a job cannot fill its disk.
+ */
 async function avoidReplacing({ file, overwrite }: SnapshotStep): Promise<Pick<SnapshotStep, 'file' | 'overwrite'>> {
   const exists = file !== undefined && overwrite && (await guardedFs.stat(file).catch(() => undefined)) !== undefined;
-  const time = formatRfc3339(Date.now()).replaceAll(/[-:]/g, '');
-  return { file: exists ? `${file}.unconfirmed-${time}` : file, overwrite: false };
+  return { file: exists ? `${file}.unconfirmed` : file, overwrite: exists };
 }
 
 function transferSnapshot(

@@ -151,7 +151,8 @@ export function createSnapshotCommand(): Command {
     ],
     notes: [
       'A snapshot changes nothing in etcd, so there is no confirmation. The file gets its final name only after its checksum is verified.',
-      'The source must serve a linearizable read, and have the same hash as a majority of the voters. Otherwise the snapshot is still saved, and the exit code is 3. If the file exists, that snapshot is saved as FILE.unconfirmed-TIME.',
+      'The source must serve a linearizable read, and neither an alarm nor a comparison must show that its data differs. Otherwise the snapshot is still saved, and the exit code is 3. If the file exists, that snapshot is saved as FILE.unconfirmed.',
+      'Only small databases are compared by their hashes, because a hash blocks the clients of its member.',
       'To verify a snapshot, use etcdoc inspect FILE. To restore one, use etcdoc rescue quorum --from FILE.',
       'With -, all text goes to stderr, including that of -o json. Only exit code 0 means that the snapshot is complete and confirmed.',
     ],

@@ -1,13 +1,23 @@
 // @module-tag safety
 
-import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  closeSync,
+  mkdtempSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startCluster } from '../../../lab/cluster/cluster.ts';
 import type { LabCluster } from '../../../lab/cluster/lab-cluster.ts';
 import { waitForLeader } from '../../../lab/cluster/leadership.ts';
-import { kill9, restart, terminate } from '../../../lab/inject/signals.ts';
+import { kill9 } from '../../../lab/inject/signals.ts';
 import { eventually } from '../../../lab/wait.ts';
 import { createClusterRunner } from '../cluster-runner.ts';
 
@@ -15,7 +25,7 @@ const directory = mkdtempSync(join(tmpdir(), 'etcdoc-snapshot-'));
 let cluster: LabCluster;
 let program: ReturnType<typeof createClusterRunner>;
 beforeAll(async () => {
-  cluster = await startCluster({ members: 3, tls: 'mtls' });
+  cluster = await startCluster({ members: 3, tls: 'mtls', version: '3.5' });
   program = createClusterRunner(cluster);
 });
 afterAll(async () => {
@@ -64,16 +74,33 @@ test('a snapshot of an idle cluster is confirmed right after a compaction', asyn
   expect(code, stdout).toBe(0);
 });
 
+test('a snapshot through one member replaces the file, and says that the data was not compared', async () => {
+  const file = join(directory, 'one.db');
+  const [member] = cluster.members;
+  await member?.api.put('day', 'second-day');
+  const args = ['snapshot', file, '--replace', '--no-expand', '--endpoints', member?.clientUrl ?? '', '-o', 'json'];
+  const { code, stdout } = await program.run(args);
+  expect(code, stdout).toBe(0);
+  expect(JSON.parse(stdout).summary).toContain('its data was not compared');
+  expect(readFileSync(file, 'latin1')).toContain('second-day');
+});
+
 test('a snapshot avoids the member whose data differs from that of the majority', async () => {
   const file = join(directory, 'majority.db');
   await cluster.members[0]?.api.put('balance', 'value-good');
   const preferred = JSON.parse((await program.run(['snapshot', file, '--dry-run', '-o', 'json'])).stdout).plan[0]
     .member;
   const damaged = cluster.members.find(({ name }) => name === preferred) ?? expect.fail('the plan names a member');
-  await terminate(damaged);
+  // The compaction makes etcd cache a hash, and a restart would empty that cache.
+  const { revision } = await damaged.api.status();
+  await damaged.api.compact(revision);
+  const finished = `"finished scheduled compaction","compact-revision":${revision},`;
+  await eventually(() => readFileSync(damaged.logFile, 'utf8').includes(finished));
   const database = join(damaged.dataDir, 'member/snap/db');
-  writeFileSync(database, readFileSync(database, 'latin1').replaceAll('value-good', 'value-evil'), 'latin1');
-  await restart(cluster, damaged);
+  const descriptor = openSync(database, 'r+');
+  for (const { index } of readFileSync(database, 'latin1').matchAll(/value-good/g))
+    writeSync(descriptor, 'value-evil', index);
+  closeSync(descriptor);
   await eventually(async () => (await program.run(['diagnose', 'hashkv'])).code === 1);
   const { code, stdout } = await program.run(['snapshot', file, '-o', 'json']);
   expect(code, stdout).toBe(0);
@@ -98,6 +125,7 @@ test('without quorum, a snapshot is saved, replaces no file and exits with 3', a
   expect(code, stdout).toBe(3);
   expect(readFileSync(file, 'utf8')).toBe('a newer backup');
   const saved = JSON.parse(stdout).steps[0].file;
-  expect(saved).toMatch(/last\.db\.unconfirmed-\d{8}T\d{6}Z$/);
-  expect(existsSync(saved)).toBe(true);
+  expect(saved).toBe(`${file}.unconfirmed`);
+  expect((await save()).code).toBe(3);
+  expect(readdirSync(directory).filter((name) => name.includes('last.db'))).toEqual(['last.db', 'last.db.unconfirmed']);
 });
