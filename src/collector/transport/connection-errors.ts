@@ -15,6 +15,9 @@ export type FailureContext = {
 
 const metricsPortHint = 'its metrics are usually on port 2381 or 2382 (--metrics-urls)';
 
+/** The next step for an error that only a library describes. */
+export const addressHint = "check that this address is etcd's, and try it without a proxy";
+
 /** Converts a socket, TLS or HTTP failure to an error whose message says what to do. */
 export function toConnectionError(error: unknown, context: FailureContext): EtcdError {
   if (error instanceof EtcdError) return error;
@@ -66,12 +69,13 @@ export function toConnectionError(error: unknown, context: FailureContext): Etcd
   if (isHttp2(data)) {
     return toError('http', `${host} speaks only gRPC, not HTTP/1: ${metricsPortHint}`, 'grpc-only');
   }
-  if (/does not match the HTTP/.test(message)) return toError('http', `${host} does not speak HTTP`);
+  if (/does not match the HTTP/.test(message)) return toError('http', `${host} does not speak HTTP: ${addressHint}`);
   if (code.startsWith('HPE_') || code.startsWith('UND_ERR_RES')) {
-    return toError('http', `${host} sent a malformed or incomplete HTTP response (${message})`);
+    return toError('http', `${host} sent a malformed or incomplete HTTP response (${message}): ${addressHint}`);
   }
-  if (/SSL|TLS|EPROTO|OSSL/.test(code)) return toError('tls', `the TLS handshake with ${host} failed: ${message}`);
-  return toError('other', `${host}: ${message}`);
+  if (/SSL|TLS|EPROTO|OSSL/.test(code))
+    return toError('tls', `the TLS handshake with ${host} failed (${message}): ${addressHint}`);
+  return toError('other', `${host} failed (${message}): ${addressHint}`);
 }
 
 /** A server that speaks only HTTP/2 answers any request with a SETTINGS frame (type 4). */

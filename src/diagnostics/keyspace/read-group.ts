@@ -1,9 +1,7 @@
-import { Code } from '@connectrpc/connect';
 import { decodeUtf8 } from '../../collector/etcd-files/protobuf-fields.ts';
 import type { FetchKeys, KeyGroup } from '../../collector/keyspace/find-groups.ts';
-import { EtcdError } from '../../collector/transport/etcd-error.ts';
 import type { KeyRange } from '../../collector/transport/grpc/rpcs.ts';
-import { walkRange } from '../../collector/transport/grpc/walk-range.ts';
+import { isTooLarge, walkRange } from '../../collector/transport/grpc/walk-range.ts';
 import { runToEnd } from '../../system/progress.ts';
 import { maskKey } from '../../text/key-mask.ts';
 import { shorten } from '../../text/shorten.ts';
@@ -19,7 +17,7 @@ export const createReadTotals = (): ReadTotals => ({ keys: 0, bytes: 0, received
 
 /** etcd limits a response only by its number of keys, and any of them can have 1.5 MiB. */
 const page = { firstKeys: 4, maxKeys: 32, bytes: 2 ** 20 };
-/** The client drops a response at 4 MiB, of which less than 1 KiB is metadata if it has one object. */
+/** No response below 4 MiB is dropped. Less than 1 KiB of it is metadata if it has one object. */
 const oversizedBytes = 4 * 2 ** 20 - 1024;
 const noValue = new Uint8Array();
 
@@ -59,7 +57,7 @@ export async function fetchSizes(
     totals.received += sumBy(response.keys, ({ key, valueBytes }) => key.length + valueBytes);
     return response;
   } catch (error) {
-    if (!(error instanceof EtcdError && error.grpcCode === Code.ResourceExhausted)) throw error;
+    if (!isTooLarge(error)) throw error;
   }
   totals.received += oversizedBytes;
   if (request.limit > 1) return fetchSizes(fetchKeys, { ...request, limit: 1 }, totals);

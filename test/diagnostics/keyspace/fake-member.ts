@@ -1,4 +1,3 @@
-import { Code } from '@connectrpc/connect';
 import type { FetchKeys } from '../../../src/collector/keyspace/find-groups.ts';
 import { EtcdError } from '../../../src/collector/transport/etcd-error.ts';
 import { sumBy } from '../../../src/util/math.ts';
@@ -34,8 +33,7 @@ export function createFakeMember(objects: readonly StoredObject[]) {
     if (want !== 'values') return { count, keys: keys.map((entry) => ({ ...entry, valueBytes: 0 })) };
     cost.bytes += Math.min(sumSizes(keys), maxResponseBytes);
     cost.maxKeys = Math.max(cost.maxKeys, keys.length);
-    if (sumSizes(keys) > maxResponseBytes)
-      throw new EtcdError('rpc', 'the response is larger than 4 MiB', { grpcCode: Code.ResourceExhausted });
+    if (sumSizes(keys) > maxResponseBytes) throw new EtcdError('too-large', 'the response is larger than 4 MiB');
     return { count, keys };
   };
   return { fetchKeys, cost };

@@ -1,5 +1,5 @@
 import type { X509Certificate } from 'node:crypto';
-import { Code, ConnectError } from '@connectrpc/connect';
+import { Code } from '@connectrpc/connect';
 import { knownAlarms } from '../../../model/sample/alarms.ts';
 import { isSocketUrl } from '../../../model/sample/client-urls.ts';
 import type { StatusSample } from '../../../model/sample/sample.ts';
@@ -14,7 +14,7 @@ import type { KeyValue, Member, StatusResponse, WatchResponse } from './gen/etcd
 import type { GrpcCall } from './grpc-call.ts';
 import { createMemberCaller, type MemberCaller, type MemberContext } from './member-caller.ts';
 import { type Responder, toHexId, toResponder } from './responder.ts';
-import { isCompacted } from './rpc-errors.ts';
+import { createStatusError, isCompacted } from './rpc-errors.ts';
 import { type KeyRange, type RangeRequest, rpcs } from './rpcs.ts';
 
 /** An entry of the member list. The ID is lowercase hex. */
@@ -185,7 +185,7 @@ type WatchOptions = { durationMs: number; deadlineMs: number; signal?: AbortSign
 type KeysRequest = KeyRange & { readonly limit: number; readonly want: RangeRequest['want'] };
 
 function toWrites({ events, canceled, cancelReason }: WatchResponse): readonly KeyWrite[] {
-  if (canceled) throw new ConnectError(cancelReason || 'the member closed the watch', Code.Unknown);
+  if (canceled) throw createStatusError(cancelReason || 'the member closed the watch', Code.Unknown);
   return events.flatMap(({ type, kv }): KeyWrite[] => {
     if (kv === undefined) return [];
     const { key, value } = kv;

@@ -19,23 +19,27 @@ export type CallOptions = GrpcCallOptions & { readonly suspend: SuspendDeadline;
 /** A call that is bound to its request, but not yet to a connection. It rejects with a ConnectError. */
 export type GrpcCall<T> = (connection: Http2Connection, options: CallOptions) => Promise<T>;
 
-const maxUnaryBytes = 4 * 1024 * 1024;
+export const maxUnaryBytes = 4 * 1024 * 1024;
 
-/** etcd fragments its stream messages at slightly above its request size limit. */
-const maxStreamMessageBytes = 64 * 1024 * 1024;
+/** For a message that cannot be split: one value, or a fragment of a stream. Both follow --max-request-bytes. */
+export const maxValueBytes = 64 * 1024 * 1024;
 
 export const bindUnary =
   <Input extends DescMessage, Output extends DescMessage>(
     method: DescMethodUnary<Input, Output>,
     request: MessageInitShape<Input>,
+    maxBytes: number = maxUnaryBytes,
   ) =>
   async (connection: Http2Connection, { headers, signal }: GrpcCallOptions): Promise<MessageShape<Output>> =>
-    (await getUnaryTransport(connection).unary(method, signal, undefined, headers, request)).message;
+    (await getTransport(connection, maxBytes).unary(method, signal, undefined, headers, request)).message;
 
-const unaryTransports = new WeakMap<Http2Connection, Transport>();
+/** By connection, and then by the size limit of a response. */
+const transports = new WeakMap<Http2Connection, Map<number, Transport>>();
 
-const getUnaryTransport = (connection: Http2Connection): Transport =>
-  unaryTransports.getOrInsertComputed(connection, () => createTransport(connection, maxUnaryBytes));
+const getTransport = (connection: Http2Connection, maxBytes: number): Transport =>
+  transports
+    .getOrInsertComputed(connection, () => new Map())
+    .getOrInsertComputed(maxBytes, () => createTransport(connection, maxBytes));
 
 /** Sends one request. Nothing is read while the caller handles a response, which applies backpressure. */
 export async function* streamGrpc<Input extends DescMessage, Output extends DescMessage>(
@@ -50,7 +54,7 @@ export async function* streamGrpc<Input extends DescMessage, Output extends Desc
     if (keepsOpen && !ended.signal.aborted) await once(ended.signal, 'abort');
   }
   try {
-    const transport = createTransport(connection, maxStreamMessageBytes);
+    const transport = getTransport(connection, maxValueBytes);
     yield* (await transport.stream(method, AbortSignal.any([signal, ended.signal]), undefined, headers, send()))
       .message;
   } finally {

@@ -1,8 +1,15 @@
-import { Code, type ConnectError } from '@connectrpc/connect';
+import { Code, ConnectError } from '@connectrpc/connect';
 import { etcdErrors, joinRegexes } from '../../../model/core/etcd-errors.ts';
 import type { ErrorCode } from '../../../model/sample/sample.ts';
-import { createClosedError, type FailureContext, toConnectionError } from '../connection-errors.ts';
+import { addressHint, createClosedError, type FailureContext, toConnectionError } from '../connection-errors.ts';
 import { EtcdError } from '../etcd-error.ts';
+
+/** Only an error that the server has sent carries this header. All others come from the gRPC library. */
+const statusHeader = 'grpc-status';
+
+/** For a failure that the server reports within a stream. */
+export const createStatusError = (message: string, code: Code): ConnectError =>
+  new ConnectError(message, code, { [statusHeader]: String(code) });
 
 /** Converts a failed call to a user-facing error, from the server's status or the connection's failure. */
 export function explainRpcFailure(status: ConnectError, context: FailureContext): EtcdError {
@@ -21,8 +28,17 @@ export function explainRpcFailure(status: ConnectError, context: FailureContext)
   }
   if (/^(?:HTTP \d+|unsupported content type)/.test(message))
     return new EtcdError('rpc', `${context.url.host} does not speak gRPC (${message})`);
+  if (!status.metadata.has(statusHeader)) return explainUnreadableResponse(status, context.url.host);
+  if (code === Code.Unimplemented)
+    return new EtcdError('rpc', `${context.url.host} lacks this part of etcd's API (${message}): ${addressHint}`);
   const kind = isAuthFailure(status) ? 'auth' : 'rpc';
   return new EtcdError(kind, message, { cause, grpcCode: code, code: parseAuthCode(message) });
+}
+
+function explainUnreadableResponse(status: ConnectError, host: string): EtcdError {
+  if (status.code === Code.ResourceExhausted)
+    return new EtcdError('too-large', `${host} sent a larger response than etcdoc accepts: ${addressHint}`);
+  return new EtcdError('rpc', `${host} sent a malformed gRPC response (${status.rawMessage}): ${addressHint}`);
 }
 
 /** etcd's gRPC status codes do not distinguish these cases, so its own messages are parsed here, once. */

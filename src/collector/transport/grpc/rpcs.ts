@@ -1,4 +1,4 @@
-import { Code, ConnectError } from '@connectrpc/connect';
+import { Code } from '@connectrpc/connect';
 import { type KnownAlarm, knownAlarms } from '../../../model/sample/alarms.ts';
 import {
   Auth,
@@ -10,7 +10,8 @@ import {
   Watch,
   type WatchResponse,
 } from './gen/etcd_pb.ts';
-import { bindUnary, type CallOptions, type GrpcCall, streamGrpc } from './grpc-call.ts';
+import { bindUnary, type CallOptions, type GrpcCall, maxUnaryBytes, maxValueBytes, streamGrpc } from './grpc-call.ts';
+import { createStatusError } from './rpc-errors.ts';
 
 /** `end` is exclusive. */
 export type KeyRange = { readonly key: Uint8Array; readonly end: Uint8Array };
@@ -42,14 +43,18 @@ export const rpcs = {
   // An empty request is serializable.
   memberList: bindUnary(Cluster.method.memberList, {}),
   range: ({ end = new Uint8Array(), revision = 0n, minModRevision = 0n, want, ...rest }: RangeRequest) =>
-    bindUnary(KV.method.range, {
-      ...rest,
-      rangeEnd: end,
-      revision,
-      minModRevision,
-      keysOnly: want === 'keys',
-      countOnly: want === 'count',
-    }),
+    bindUnary(
+      KV.method.range,
+      {
+        ...rest,
+        rangeEnd: end,
+        revision,
+        minModRevision,
+        keysOnly: want === 'keys',
+        countOnly: want === 'count',
+      },
+      want === 'values' && rest.limit === 1n ? maxValueBytes : maxUnaryBytes,
+    ),
   authenticate: ({ name, password }: { readonly name: string; readonly password: string }) =>
     bindUnary(Auth.method.authenticate, { name, password }),
   /** Waits for `onPart` before it reads the next part. */
@@ -69,7 +74,7 @@ export const rpcs = {
       const responses = streamGrpc(connection, Watch.method.watch, request, { headers, signal, keepsOpen: true });
       try {
         for await (const response of responses) onResponse(response);
-        throw new ConnectError('the member closed the watch', Code.Unavailable);
+        throw createStatusError('the member closed the watch', Code.Unavailable);
       } catch (error) {
         if (!signal.aborted) throw error;
       }

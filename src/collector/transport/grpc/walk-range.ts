@@ -59,7 +59,9 @@ export async function* walkRange<Key extends KeyValuePair>(
   }
 }
 
-export const isTooLarge = (error: unknown): boolean => error instanceof EtcdError && /larger than/.test(error.message);
+/** Whether a response exceeded the limit of etcdoc, or that of the server. */
+export const isTooLarge = (error: unknown): boolean =>
+  error instanceof EtcdError && (error.kind === 'too-large' || /larger than max/.test(error.message));
 
 function adaptLimit(limit: number, kvs: readonly KeyValuePair[]): number {
   if (kvs.length === 0) return limit;

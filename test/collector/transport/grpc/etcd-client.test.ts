@@ -133,7 +133,16 @@ test('responses carry the same connection start time until the server disconnect
   expect(await connected()).toBeGreaterThan(first);
 });
 
+test('one value can be larger than a page of keys', async () => {
+  const stored = encodeMessage([[5, new Uint8Array(5_000_000)]]);
+  const client = openClient((await startServer({ 'KV/Range': { message: encodeMessage([[2, stored]]) } })).url);
+  const key = Uint8Array.of(1);
+  expect((await client.get(key, 15_000))?.value.length).toBe(5_000_000);
+  await expect(client.values({ key, limit: 2 }, 15_000)).rejects.toMatchObject({ kind: 'too-large' });
+});
+
 describe('each failure yields one typed error', () => {
+  const hostAndStep = /^127\.0\.0\.1:\d+ .*: check that this address/;
   test.each<[string, FakeGrpcResponses[string], string, RegExp]>([
     [
       'a status of the server, its text as it is',
@@ -154,10 +163,11 @@ describe('each failure yields one typed error', () => {
     ['no answer', 'never', 'timeout', /did not respond within 400 ms/],
     ['an HTTP error', { http: 404, contentType: 'text/html', body: '<html>' }, 'rpc', /./],
     ['a web page', { http: 200, contentType: 'text/html', body: '<html>' }, 'rpc', /./],
-    ['a frame that lies about its length', { raw: encodeGrpcFrame(new Uint8Array(3), 1000) }, 'rpc', /./],
-    ['a frame of four gigabytes', { raw: encodeGrpcFrame(new Uint8Array(3), 0xffff_ffff) }, 'rpc', /./],
-    ['an unexpectedly compressed frame', { raw: encodeGrpcFrame(new Uint8Array(3), 3, true) }, 'rpc', /./],
-    ['bytes that are no protobuf', { message: Buffer.from([0x0a, 0xff, 0xff, 0xff]) }, 'rpc', /./],
+    ['a frame that lies about its length', { raw: encodeGrpcFrame(new Uint8Array(3), 1000) }, 'rpc', hostAndStep],
+    ['a frame of four gigabytes', { raw: encodeGrpcFrame(new Uint8Array(3), 0xffff_ffff) }, 'too-large', hostAndStep],
+    ['an unexpectedly compressed frame', { raw: encodeGrpcFrame(new Uint8Array(3), 3, true) }, 'rpc', hostAndStep],
+    ['bytes that are no protobuf', { message: Buffer.from([0x0a, 0xff, 0xff, 0xff]) }, 'rpc', hostAndStep],
+    ['another gRPC service', { status: 12, text: 'unknown service' }, 'rpc', hostAndStep],
   ])('%s', async (_, answer, kind, text) => {
     const server = await startServer({ 'Maintenance/Status': answer });
     // Only the timeout cases should hit the deadline, even on a slow machine.
