@@ -316,6 +316,7 @@ const writtenKey = z.object({
 const writer = z.object({
   ...writeCount,
   resource: zText,
+  publicResource: zText.optional(),
   namespace: zText.optional(),
   writer: zText.optional(),
   owner: zText.optional(),

@@ -14,6 +14,7 @@ import { createAuthorFinder } from '../etcd-files/authorship.ts';
 import { type KeyScope, parseKeyScope } from '../etcd-files/keys.ts';
 import { parseNodeState } from '../etcd-files/kubernetes-objects.ts';
 import { decodeUtf8 } from '../etcd-files/protobuf-fields.ts';
+import { findPublicResource } from '../etcd-files/public-keys.ts';
 import type { RaftRequest } from '../etcd-files/raft-requests.ts';
 import type { IsServerName } from '../etcd-files/server-names.ts';
 import { isBookkeepingKey, type KeyWrite } from '../transport/key-write.ts';
@@ -24,13 +25,14 @@ const maxReported = { writers: 100, writersWithKeys: 10, keys: 5, nodes: 1000 };
 /** When there are too many rows, this share of those that remain is for the sums of the light ones. */
 const mergedShare = 0.2;
 
-type WriterTotals = Count & {
-  readonly scope: KeyScope;
-  readonly writer: string | undefined;
-  owner: string | undefined;
-  readonly keys: Map<string, { writes: number; bytes: number }>;
-};
-type ParsedKey = { readonly key: string; readonly scope: KeyScope };
+type RowSubject = { readonly scope: KeyScope; readonly publicResource: string };
+type WriterTotals = Count &
+  RowSubject & {
+    readonly writer: string | undefined;
+    owner: string | undefined;
+    readonly keys: Map<string, { writes: number; bytes: number }>;
+  };
+type ParsedKey = RowSubject & { readonly key: string };
 type Count = { puts: number; deletes: number; bytes: number };
 
 /** Observes the writes in the WAL. A value is valid only during the call. `changedAt` is in epoch seconds. */
@@ -53,15 +55,21 @@ export function createWriteCounter(skipNodes = false, isServerName?: IsServerNam
     const cached = keyCache.get(key);
     if (cached !== undefined) return cached;
     if (keyCache.size >= maxTracked.keys) keyCache.clear();
-    const parsed = { key, scope: parseKeyScope(key) };
+    const scope = parseKeyScope(key);
+    const parsed = { key, scope, publicResource: scope.kubernetes ? scope.resource : findPublicResource(key) };
     keyCache.set(key, parsed);
     return parsed;
   };
 
-  const getRow = (scope: KeyScope, writer: string | undefined, owner: string | undefined): WriterTotals => {
+  const getRow = (
+    { scope, publicResource }: RowSubject,
+    writer: string | undefined,
+    owner: string | undefined,
+  ): WriterTotals => {
     const id = `${scope.resource}\n${scope.namespace ?? ''}\n${writer ?? ''}`;
     const row = rows.getOrInsertComputed(id, () => ({
       scope,
+      publicResource,
       writer,
       owner,
       puts: 0,
@@ -81,7 +89,7 @@ export function createWriteCounter(skipNodes = false, isServerName?: IsServerNam
     for (const [id] of light) rows.delete(id);
     for (const [, row] of light) {
       const scope = row.scope.namespace === undefined ? row.scope : { ...row.scope, namespace: otherNamespaces };
-      const merged = getRow(scope, row.writer, row.owner);
+      const merged = getRow({ ...row, scope }, row.writer, row.owner);
       addCount(merged, row);
       for (const [key, { writes, bytes }] of row.keys) addKey(merged, key, writes, bytes);
     }
@@ -92,7 +100,8 @@ export function createWriteCounter(skipNodes = false, isServerName?: IsServerNam
   };
 
   const addWrite = (write: KeyWrite, user: string | undefined, listener: WalListener | undefined, weight: number) => {
-    const { key, scope } = parseCached(formatKey(maskKey(write.key)));
+    const parsed = parseCached(formatKey(maskKey(write.key)));
+    const { key, scope } = parsed;
     // Otherwise etcdoc would be the main writer of a quiet cluster.
     if (isBookkeepingKey(key)) return;
     const { writer, owner, changedAt } = findAuthor(write, scope, user);
@@ -100,7 +109,7 @@ export function createWriteCounter(skipNodes = false, isServerName?: IsServerNam
     listener?.onWrite(key, scope, write, changedAt);
     if (weight === 0) return;
     if (rows.size >= maxTracked.writers) shrinkRows(maxTracked.writers / 2);
-    const row = getRow(scope, writer, owner);
+    const row = getRow(parsed, writer, owner);
     const bytes = weight * write.bytes;
     row.bytes += bytes;
     if (write.kind === 'put') row.puts += weight;
@@ -167,7 +176,7 @@ function addKey({ keys }: WriterTotals, key: string, writes: number, bytes: numb
 }
 
 function toWriterSample(totals: WriterTotals, withKeys: boolean): WriterSample {
-  const { scope, writer, owner, puts, deletes, bytes, keys } = totals;
+  const { scope, publicResource, writer, owner, puts, deletes, bytes, keys } = totals;
   const heaviest = [...(withKeys ? keys : [])]
     .map(([key, count]): WrittenKey => ({ key, ...count }))
     .sort((a, b) => b.writes - a.writes || b.bytes - a.bytes)
@@ -175,6 +184,7 @@ function toWriterSample(totals: WriterTotals, withKeys: boolean): WriterSample {
   const { resource, namespace } = scope;
   return {
     resource,
+    ...(publicResource === resource ? {} : { publicResource }),
     ...(namespace === undefined ? {} : { namespace }),
     ...(writer === undefined ? {} : { writer: shorten(writer) }),
     ...(owner === undefined ? {} : { owner: shorten(owner) }),

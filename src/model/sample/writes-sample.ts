@@ -6,6 +6,8 @@ export type WrittenKey = { readonly key: string; readonly writes: number; readon
 /** One writer's writes to one resource in one namespace. The writer of deletes and encrypted objects is unknown. */
 export type WriterSample = WriteCount & {
   readonly resource: string;
+  /** The part of `resource` that can leave the host, if that is not all of it. */
+  readonly publicResource?: string | undefined;
   readonly namespace?: string | undefined;
   /** The field manager that last changed the objects, or the etcd user if authentication is enabled. */
   readonly writer?: string | undefined;

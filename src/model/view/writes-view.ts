@@ -25,6 +25,8 @@ export type WriteRates = {
 /** One writer's writes to one resource. */
 export type WriterView = WriteRates & {
   readonly resource: string;
+  /** The part of `resource` that can leave the host, if that is not all of it. */
+  readonly publicResource?: string | undefined;
   /** The field manager or etcd user. Undefined if unknown, as for deletes. */
   readonly writer?: string | undefined;
   /** The controller that owns the objects, or its kind. */

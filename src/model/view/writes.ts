@@ -205,6 +205,7 @@ function toWriterView(row: WriterRow, seconds: number, totalWrites: number, isEs
   const listed = names.slice(0, maxListed.namespaces);
   return {
     resource: sample.resource,
+    publicResource: sample.publicResource,
     // These records have no field manager, and only API servers write them.
     writer: sample.writer ?? (sample.resource === 'masterleases' ? 'kube-apiserver' : undefined),
     owner,

@@ -70,6 +70,7 @@ const writes = {
   writers: [
     {
       resource: 'configmaps',
+      publicResource: '/*',
       namespace: 'default',
       writer: 'label-sync',
       owner: 'Deployment web',

@@ -1,8 +1,11 @@
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { createWriteCounter } from '../../../src/collector/wal/write-counter.ts';
 import { createKeyHasher } from '../../../src/diagnostics/bundle/hash-keys.ts';
 import { formatEtcdRecord } from '../../../src/diagnostics/bundle/log-records.ts';
 import { createEntryReader } from '../../../src/logs/parse/read-entries.ts';
+import { sumWrites } from '../../../src/model/view/writes.ts';
+import { buildWriteFamilies } from '../../../src/report/metrics/view-families.ts';
 import { setKeyMask } from '../../../src/text/key-mask.ts';
 import { makeLogLine } from '../log-files.ts';
 
@@ -50,6 +53,24 @@ test('the writers have neither a key nor the ID in its prefix', () => {
   counter.add({ writes: keys.map((key) => ({ kind: 'delete', key: Buffer.from(key), bytes: 1 })) });
   const written = keys.map((key) => ({ key: hash(key) }));
   expect(counter.flush().writers).toMatchObject([{ resource: '/sessions/', keys: written }]);
+});
+
+test('/metrics names a resource exactly as a bundle does', () => {
+  const segment = fc.constantFrom('sessions', 'alice42', 'Zk3x9QpLm2Vt7Rb8', 'user-17@example.org', 'registry', 'pods');
+  const part = fc.tuple(fc.constantFrom('', '/', '/', ':', '_', '.'), segment).map((pair) => pair.join(''));
+  const countWrite = (key: string) => {
+    const counter = createWriteCounter();
+    counter.add({ writes: [{ kind: 'delete', key: Buffer.from(key), bytes: 1 }] });
+    return sumWrites([{ seconds: 1, ...counter.flush() }]);
+  };
+  fc.assert(
+    fc.property(fc.array(part, { minLength: 1, maxLength: 4 }), (parts) => {
+      const key = parts.join('');
+      const page = JSON.stringify(buildWriteFamilies(countWrite(key)));
+      expect(page).toContain(JSON.stringify({ resource: countWrite(hash(key)).writers[0]?.resource }));
+      if (!key.startsWith('/registry/')) expect(page).not.toMatch(/alice|Zk3x|17|example/);
+    }),
+  );
 });
 
 describe('a log record', () => {
