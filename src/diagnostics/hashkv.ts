@@ -1,10 +1,13 @@
+import { seesLeader } from '../model/sample/access.ts';
 import { isAlarmActive } from '../model/view/alarms.ts';
 import { isVoter } from '../model/view/quorum.ts';
 import { joinLabels, plural } from '../util/format.ts';
 import type { Conclusion, DiagnosticContext, MemberDiagnostic } from './diagnostic.ts';
 import {
+  addDoubt,
   addUncalledMembers,
   type CallResult,
+  describeStaleMember,
   joinResultLabels,
   listMembersToCall,
   type MemberResult,
@@ -42,20 +45,26 @@ export const hashKvDiagnostic: MemberDiagnostic<HashKvData> = {
       .filter(({ role }) => role === 'unstarted')
       .map((member) => ({ member, value: { error: 'it was added but never started', isDenied: false } }));
     const conclusion = conclude(revision, [...hashes, ...unstarted], context);
-    const isSuspect = conclusion.verdict === 'ok' && isAlarmActive(context.view, 'CORRUPT');
-    return addUncalledMembers(isSuspect ? checkLostWrites(conclusion, revisions) : conclusion, voterView);
+    const checked = conclusion.verdict === 'ok' ? checkRevisions(conclusion, revisions, context.view) : conclusion;
+    return addUncalledMembers(checked, voterView);
   },
 };
 
-/** A member that lost its latest writes still has a matching hash. The gap shows only while writes are blocked. */
-function checkLostWrites(
+/** A member that lacks the latest writes still has a matching hash. That matters if it cannot catch up. */
+function checkRevisions(
   conclusion: Conclusion<HashKvData>,
   revisions: readonly MemberResult<CallResult<bigint>>[],
+  view: DiagnosticContext['view'],
 ): Conclusion<HashKvData> {
-  const sides = [...Map.groupBy(revisions, ({ value }) => value.value)].map(
+  const reported = revisions.filter(({ value }) => value.error === undefined);
+  const sides = [...Map.groupBy(reported, ({ value }) => value.value)].map(
     ([revision, matching]) => `${joinLabels(matching.map(({ member }) => member))} at ${revision}`,
   );
   if (sides.length === 1) return conclusion;
+  if (!isAlarmActive(view, 'CORRUPT')) {
+    const cutOff = reported.find(({ member }) => seesLeader(member.sample) === false);
+    return addDoubt(conclusion, cutOff && describeStaleMember(cutOff.member));
+  }
   return {
     ...conclusion,
     verdict: 'warning',

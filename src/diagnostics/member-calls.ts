@@ -1,5 +1,6 @@
 import { EtcdError } from '../collector/transport/etcd-error.ts';
-import { areMembersKnown, getMemberLabel, isOutOfReach, isStatusDenied } from '../model/sample/access.ts';
+import { lockKey } from '../collector/transport/lock-key.ts';
+import { areMembersKnown, getMemberLabel, isOutOfReach, isStatusDenied, seesLeader } from '../model/sample/access.ts';
 import { explainOutOfReach, listOutOfReach } from '../model/view/members/members.ts';
 import { describeUnqueriedVoters, hasOnlyLearners, listUnqueriedVoters } from '../model/view/quorum.ts';
 import type { MemberRole, MemberView } from '../model/view/view.ts';
@@ -88,23 +89,57 @@ export const joinResultLabels = (results: readonly MemberResult<unknown>[]): str
 /** Followers are less busy than the leader, and learners can lag. A member that denies Status has no known role. */
 const rolePreference: readonly MemberRole[] = ['follower', 'leader', 'learner', 'unknown'];
 
-/** Tries the members in order until a call succeeds. Rejects with the last error. */
+type AnyMemberContext = Pick<DiagnosticContext, 'view' | 'signal' | 'client' | 'deadlineMs'>;
+
+/**
+ * Tries the members in order until a call succeeds, and rejects with the last error. Members that serve no linearizable
+ * read come last, because their data can be outdated. `doubt` then says so.
+ */
 export async function* callAnyMember<T>(
-  { view, signal }: Pick<DiagnosticContext, 'view' | 'signal'>,
-  call: (member: MemberView) => AsyncGenerator<Progress, T>,
+  context: AnyMemberContext,
+  call: (member: MemberView, doubt: string | undefined) => AsyncGenerator<Progress, T>,
 ): AsyncGenerator<Progress, T> {
-  const members = view.members
-    .filter(({ access, sample }) => access === 'full' || access === 'api-only' || isStatusDenied(sample))
-    .filter(({ role }) => rolePreference.includes(role))
-    .toSorted((a, b) => rolePreference.indexOf(a.role) - rolePreference.indexOf(b.role));
   let lastError: unknown = new Error('all members are unreachable');
-  for (const member of members) {
+  for await (const { member, doubt } of listCurrentFirst(context)) {
     try {
-      return yield* call(member);
+      return yield* call(member, doubt);
     } catch (error) {
-      signal.throwIfAborted();
+      context.signal.throwIfAborted();
       lastError = error;
     }
   }
   throw lastError;
+}
+
+/** Marks a conclusion as incomplete if there is a doubt about its source. */
+export const addDoubt = <Data>(conclusion: Conclusion<Data>, doubt: string | undefined): Conclusion<Data> =>
+  doubt === undefined ? conclusion : { ...conclusion, isIncomplete: true, summary: `${conclusion.summary}; ${doubt}` };
+
+export const describeStaleMember = ({ label }: MemberView): string =>
+  `no leader has confirmed that ${label} has the newest data`;
+
+async function* listCurrentFirst(
+  context: AnyMemberContext,
+): AsyncGenerator<{ readonly member: MemberView; readonly doubt?: string }> {
+  const members = context.view.members
+    .filter(({ access, sample }) => access === 'full' || access === 'api-only' || isStatusDenied(sample))
+    .filter(({ role }) => rolePreference.includes(role))
+    .toSorted((a, b) => rolePreference.indexOf(a.role) - rolePreference.indexOf(b.role));
+  const stale: MemberView[] = [];
+  for (const member of members) {
+    if (await isCurrent(member, context)) yield { member };
+    else stale.push(member);
+  }
+  for (const member of stale) yield { member, doubt: describeStaleMember(member) };
+}
+
+/** Reads the same key as a poll. A denied read counts, because etcd checks permissions after it has caught up. */
+async function isCurrent(member: MemberView, context: AnyMemberContext): Promise<boolean> {
+  if (seesLeader(member.sample) === false) return false;
+  const { client, deadlineMs, signal } = context;
+  const { error, isDenied } = await tryCall(context, () =>
+    client(member.id).getLinearizable(lockKey, deadlineMs, signal),
+  );
+  signal.throwIfAborted();
+  return error === undefined || isDenied;
 }

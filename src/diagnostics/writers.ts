@@ -7,6 +7,7 @@ import { findLocalWal, type LocalConnection } from '../collector/wal/local-conne
 import type { DataLocation } from '../collector/wal/wal-files.ts';
 import { createWalSampler } from '../collector/wal/wal-sampler.ts';
 import { createWriteCounter } from '../collector/wal/write-counter.ts';
+import { seesLeader } from '../model/sample/access.ts';
 import { handledCallsFamily, rejectedWritesFilter } from '../model/sample/client-errors.ts';
 import { sumSeries } from '../model/sample/series-index.ts';
 import { gatewayWriter, gatewayWriterNote } from '../model/sample/writes-sample.ts';
@@ -20,7 +21,7 @@ import { awaitWithProgress, createProgress, type Progress } from '../system/prog
 import { formatBytes, formatPerSecond, formatRatio } from '../util/format.ts';
 import { sumBy } from '../util/math.ts';
 import type { Conclusion, DiagnosticContext, MemberDiagnostic } from './diagnostic.ts';
-import { callAnyMember } from './member-calls.ts';
+import { addDoubt, callAnyMember, describeStaleMember } from './member-calls.ts';
 
 /** A longer --window extends the observation. */
 const minSeconds = 10;
@@ -53,12 +54,14 @@ export const writersDiagnostic: MemberDiagnostic<WritersData> = {
     // The screen has already read the WAL.
     const { writes } = view;
     if (!confirmed && writes && writes.problem === undefined && writes.seconds >= minSeconds)
-      return conclude({ writes, source: 'the WAL' });
+      return addDoubt(conclude({ writes, source: 'the WAL' }), findWalDoubt(view, writes.memberId));
     const seconds = getDurationSeconds(view);
     const observation = confirmed
-      ? yield* callAnyMember(context, (member) => observeWatch(member, context, seconds))
+      ? yield* callAnyMember(context, async function* (member, doubt) {
+          return { ...(yield* observeWatch(member, context, seconds)), doubt };
+        })
       : yield* observeWal(context, seconds);
-    return signal.aborted ? undefined : conclude(observation);
+    return signal.aborted ? undefined : addDoubt(conclude(observation), observation.doubt);
   },
 };
 
@@ -82,7 +85,16 @@ type Observation = {
   readonly hasRejected?: boolean | undefined;
   /** The watch reached `maxWatchBytes` before the end of the period. */
   readonly isCutShort?: boolean | undefined;
+  /** Why the source can have missed writes. */
+  readonly doubt?: string | undefined;
 };
+
+/** A member that is down or cut off receives no writes, so its WAL says nothing about the cluster. */
+function findWalDoubt({ members }: ClusterView, memberId: string | undefined): string | undefined {
+  const member = members.find(({ id }) => id === memberId);
+  const isCutOff = member !== undefined && (member.access === 'down' || seesLeader(member.sample) === false);
+  return isCutOff ? describeStaleMember(member) : undefined;
+}
 
 async function* observeWal(
   { connection, view, client, deadlineMs, signal }: DiagnosticContext,
@@ -110,7 +122,8 @@ async function* observeWal(
   const writes = sumWrites([sample]);
   const applied = (await readRevision()) - firstRevision;
   const hasRejected = applied < (1 - minRejectedShare) * writes.total.writesPerSecond * writes.seconds;
-  return { writes, source: `the WAL in ${location.walDir ?? location.dataDir}`, hasRejected };
+  const source = `the WAL in ${location.walDir ?? location.dataDir}`;
+  return { writes, source, hasRejected, doubt: findWalDoubt(view, memberId) };
 }
 
 const countsRejectedWrites = ({ members }: ClusterView): boolean =>

@@ -6,6 +6,7 @@ import { describeRecordedCopy, formatRecordAge } from '../../model/checks/storag
 import { createCommands } from '../../model/commands/commands.ts';
 import { getBackupLocations } from '../../model/commands/distributions.ts';
 import { addManualSteps, isPresent, prefixStep, type Step } from '../../model/core/step.ts';
+import { seesLeader } from '../../model/sample/access.ts';
 import type { ServerRecords, SnapshotRecords } from '../../model/sample/backup-sample.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { isMonitoring, runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
@@ -164,9 +165,11 @@ function concludeBackup(evidence: BackupEvidence, location: EtcdLocation): Concl
 /** Says why `intact` is possibly not the newest snapshot. Without one, the problems already say what was not read. */
 function describeGap(evidence: BackupEvidence, intact: CheckedSnapshot | undefined): string | undefined {
   if (intact === undefined) return undefined;
-  const { checked, denied, partlySearched } = evidence;
+  const { checked, denied, partlySearched, records, view } = evidence;
   if (checked.some(({ state, changedAt }) => state === 'unread' && changedAt > intact.changedAt))
     return 'a newer file was not verified';
+  if (records?.servers.length && !view?.members.some(({ sample }) => seesLeader(sample)))
+    return "the records of the other servers' snapshots can be outdated, because no member has a leader";
   return denied.length + partlySearched.length > 0 ? 'some directories were not fully searched' : undefined;
 }
 

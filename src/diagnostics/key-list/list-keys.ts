@@ -12,6 +12,7 @@ import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import { createProgress, runToEnd } from '../../system/progress.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { joinNames } from '../../util/format.ts';
+import { capitalize } from '../../util/strings.ts';
 import { callAnyMember } from '../member-calls.ts';
 import { createThrottle } from './throttle.ts';
 
@@ -32,12 +33,12 @@ const maxPageKeys = 1000;
 
 /** Lists the keys at the latest revision from one member, preferably a follower. */
 export async function listClusterKeys(cluster: Cluster, query: KeyQuery, onCount: OnCount): Promise<KeyList> {
-  const context = { view: cluster.view, signal: new AbortController().signal };
-  const attempts = callAnyMember(context, async function* (member) {
+  const context = { ...cluster, signal: new AbortController().signal };
+  const attempts = callAnyMember(context, async function* (member, doubt) {
     yield createProgress(0, 1, member.label);
-    return { member, ...(await startListing(cluster, member, query.prefixes)) };
+    return { member, ...(await startListing(cluster, member, query.prefixes, doubt)) };
   });
-  const { member, revision, prefixes, notes, probe } = await runToEnd(attempts);
+  const { member, revision, prefixes, notes, problem, probe } = await runToEnd(attempts);
 
   const throttle = await createThrottle(probe);
   const want = query.withSizes ? 'values' : 'keys';
@@ -55,11 +56,16 @@ export async function listClusterKeys(cluster: Cluster, query: KeyQuery, onCount
   }
   const fetched = readAhead(fetchPages());
   const pages = query.order === 'key' ? streamKeys(fetched, query) : sortKeys(fetched, query, onCount);
-  return { source: member.label, revision: Number(revision), pages, notes };
+  return { source: member.label, revision: Number(revision), pages, notes, problem };
 }
 
 /** Returns the latest revision, the prefixes that the user can read, and a cheap read. Rejects if none is readable. */
-async function startListing({ client, deadlineMs }: Cluster, member: MemberView, requested: KeyListQuery['prefixes']) {
+async function startListing(
+  { client, deadlineMs }: Cluster,
+  member: MemberView,
+  requested: KeyListQuery['prefixes'],
+  doubt: string | undefined,
+) {
   const fetchRevision = async (prefix: Uint8Array, serializable: boolean) => {
     const key = prefix.length === 0 ? unboundedKey : prefix;
     return (await client(member.id).values({ key, limit: 0, want: 'count', serializable }, deadlineMs)).revision;
@@ -70,13 +76,13 @@ async function startListing({ client, deadlineMs }: Cluster, member: MemberView,
   const [first] = prefixes;
   if (first === undefined || !failures.every(isDenied)) throw failures.find((error) => !isDenied(error)) ?? failures[0];
   const denied = requested.filter((prefix) => !prefixes.includes(prefix)).map(escapeKey);
-  const newest = await fetchRevision(first, false).catch(() => undefined);
-  const notes = [
-    ...(denied.length > 0 ? [`This user is not allowed to read ${joinNames(denied)}.`] : []),
-    ...(newest === undefined ? [`No leader has confirmed that ${member.label} has the newest keys.`] : []),
-  ];
-  const probe = () => fetchRevision(first, newest === undefined);
-  return { revision: newest ?? (await probe()), prefixes, notes, probe };
+  const denial = denied.length > 0 ? `this user is not allowed to read ${joinNames(denied)}` : undefined;
+  // A user who can read only the prefix as it was typed has not asked for a Kubernetes resource.
+  const isResourceRead = prefixes.some((prefix) => escapeKey(prefix).startsWith('/'));
+  const notes = denial === undefined || isResourceRead ? [] : [`${capitalize(denial)}.`];
+  const problem = doubt ?? (isResourceRead ? denial : undefined);
+  const probe = () => fetchRevision(first, doubt !== undefined);
+  return { revision: await fetchRevision(first, true), prefixes, notes, problem, probe };
 }
 
 /** Returns the range of keys that have the prefix and sort after `after`, or no range if there can be none. */

@@ -16,7 +16,7 @@ import { sumBy } from '../../util/math.ts';
 import { joinFirstFew } from '../../util/strings.ts';
 import { formatIsoTime } from '../../util/time.ts';
 import type { Conclusion, DiagnosticContext, MemberDiagnostic } from '../diagnostic.ts';
-import { callAnyMember, tryCall } from '../member-calls.ts';
+import { addDoubt, callAnyMember, tryCall } from '../member-calls.ts';
 import type { KeyspaceBaseline, ResourceWrites } from './baseline.ts';
 import {
   describeKeyChanges,
@@ -72,7 +72,10 @@ export const keyspaceDiagnostic: MemberDiagnostic<KeyspaceData> = {
       'etcdoc diagnose keyspace --compare before.json',
     ],
   ],
-  run: (context) => callAnyMember(context, (member) => scanKeyspace(member, context)),
+  run: (context) =>
+    callAnyMember(context, async function* (member, doubt) {
+      return addDoubt(yield* scanKeyspace(member, context), doubt);
+    }),
 };
 
 async function* scanKeyspace(

@@ -8,7 +8,7 @@ import {
   type DiagnosticContext,
   type DiagnosticWithArgument,
 } from '../diagnostic.ts';
-import { callAnyMember } from '../member-calls.ts';
+import { addDoubt, callAnyMember } from '../member-calls.ts';
 import type { ObjectData } from './conclusion.ts';
 import type { StoredKey } from './etcdctl-output.ts';
 import { createDatabaseSource, createEtcdctlSource, type ObjectSource } from './source.ts';
@@ -60,11 +60,12 @@ const diagnoseLiveObject = (key: string, showValue: boolean): Diagnostic<ObjectD
   ...entry,
   async *run(context: DiagnosticContext) {
     const { client, deadlineMs, signal } = context;
-    const stored = yield* callAnyMember(context, async function* ({ id, label }) {
+    const { stored, doubt } = yield* callAnyMember(context, async function* ({ id, label }, memberDoubt) {
       yield createProgress(0, 1, `reading from ${label}`);
-      return await client(id).get(Buffer.from(key), deadlineMs, signal);
+      return { stored: await client(id).get(Buffer.from(key), deadlineMs, signal), doubt: memberDoubt };
     });
-    return signal.aborted ? undefined : conclude(key, stored ? [{ ...stored, key }] : [], showValue, signal);
+    if (signal.aborted) return undefined;
+    return addDoubt(await conclude(key, stored ? [{ ...stored, key }] : [], showValue, signal), doubt);
   },
 });
 

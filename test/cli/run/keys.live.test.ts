@@ -141,15 +141,16 @@ test('a listing uses a single revision, and fails if it is compacted', async () 
   await expect(collectKeyNames(other)).rejects.toThrow('revision 59 was compacted meanwhile');
 });
 
-test("lists the keys that the user's role allows, and notes that others are hidden", async () => {
+test("lists the keys that the user's role allows, and exits with 3 if others are hidden", async () => {
   await member.api.roleAdd('deployments');
   await member.api.grantKeys('deployments', '/registry/deployments/');
   await member.api.grantRole('reader', 'deployments');
   await enableAuth(cluster, 'root-password');
   const user = ['--user', 'reader:reader-password'];
   const allowed = await runOnCluster('deployments', ...user);
-  expect([allowed.code, allowed.stdout]).toEqual([0, '/registry/deployments/shop/web\n']);
-  expect(allowed.stderr).toContain('This user is not allowed to read /kubernetes.io/deployments/');
+  expect([allowed.code, allowed.stdout]).toEqual([3, '/registry/deployments/shop/web\n']);
+  expect((await runOnCluster('/registry/deployments/', ...user)).code).toBe(0);
+  expect(allowed.stderr).toContain('this user is not allowed to read /kubernetes.io/deployments/');
   const refused = await runOnCluster('/registry/', ...user);
   expect([refused.code, refused.stdout]).toEqual([3, '']);
   expect(refused.stderr).toMatch(/^etcdoc: .*permission denied.*\n$/);
