@@ -91,7 +91,7 @@ const connectionSettings = {
   },
   daemonTokenFile: {
     flag: '--daemon-token-file <file>',
-    help: 'bearer token for the daemons; sent unencrypted without --daemon-cacert',
+    help: 'bearer token for the daemons; sent only with --daemon-cacert',
   },
   kubeconfig: {
     flag: '--kubeconfig <file>',

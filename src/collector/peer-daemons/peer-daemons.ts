@@ -21,8 +21,8 @@ export function openPeerDaemons(connection: Connection, signal: AbortSignal) {
   const { daemons, dialTimeoutMs } = connection;
   if (daemons === undefined) return undefined;
   const { port, ca, tokenFrom } = daemons;
-  // When an untrusted process named the endpoints, only TLS proves that a daemon is ours.
-  const tokenFile = connection.untrustedUser === undefined || ca !== undefined ? daemons.tokenFile : undefined;
+  // Any program can listen on that port, and only TLS proves that it is our daemon.
+  const tokenFile = ca === undefined ? undefined : daemons.tokenFile;
   // Omits etcd's client certificate, which a daemon must not see.
   const tls = openTlsStore(daemons);
   const token = toCredentialFile(tokenFile, tokenFrom);

@@ -90,7 +90,7 @@ export function createPeerMetrics(pages: HttpPageReader) {
 
 function addTokenHint(error: unknown): never {
   if (!(error instanceof EtcdError && error.kind === 'auth')) throw error;
-  const text = `${error.message} (pass the daemon's token with --daemon-token-file)`;
+  const text = `${error.message} (pass --daemon-token-file and --daemon-cacert: a token is sent only with TLS)`;
   throw new EtcdError('auth', text, { code: 'token-required', cause: error });
 }
 

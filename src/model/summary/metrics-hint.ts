@@ -12,8 +12,8 @@ export function adviseOnMissingMetrics({ members, configFile }: ClusterView): Me
   );
   if (refusing.length > 0)
     return {
-      text: `For the metrics of ${joinLabels(refusing)}, give the daemons a --token-file, and pass it with --daemon-token-file.`,
-      shorter: ["For metrics, pass the daemons' token with --daemon-token-file."],
+      text: `For the metrics of ${joinLabels(refusing)}, run the daemons with TLS and --token-file, and pass --daemon-cacert and --daemon-token-file.`,
+      shorter: ['For metrics, use TLS: pass --daemon-cacert and --daemon-token-file.'],
     };
   const hidden = listOutOfReach(members);
   if (hidden.length > 0) return adviseOnAccess(hidden);

@@ -1,9 +1,11 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer, type IncomingHttpHeaders } from 'node:http';
+import { createServer, type IncomingHttpHeaders, type RequestListener } from 'node:http';
+import { createServer as createTlsServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
+import { createAuthority, issueServerCert, type Pem, writeAuthority } from '../../../lab/cluster/certificates.ts';
 import { toLabConnection } from '../../../lab/cluster/connection.ts';
 import { openMemberPage } from '../../../src/collector/peer-daemons/member-page.ts';
 import { openPeerDaemons } from '../../../src/collector/peer-daemons/peer-daemons.ts';
@@ -160,7 +162,7 @@ describe('peer daemon requests', () => {
   afterEach(() => {
     for (const close of closers.splice(0)) close();
   });
-  const open = (daemons: { port: number; tokenFile?: string }) => {
+  const open = (daemons: { port: number; tokenFile?: string; ca?: string }) => {
     const stop = new AbortController();
     const access = openPeerDaemons(toLabConnection({ endpoints: [], tls: undefined }, { daemons }), stop.signal);
     if (access === undefined) throw new Error('no daemons');
@@ -198,24 +200,35 @@ describe('peer daemon requests', () => {
     expect(open({ port: 8080 }).listUrls(member, endpoint, answers)).toEqual(urls),
   );
 
-  async function served(status: number, headers = {}, body = '{}') {
+  async function served(status: number, headers = {}, body = '{}', pem?: Pem) {
     const asked: IncomingHttpHeaders[] = [];
-    const server = createServer((request, response) => {
+    const respond: RequestListener = (request, response) => {
       asked.push(request.headers);
       response.writeHead(status, headers).end(body);
-    });
+    };
+    const server = pem ? createTlsServer(pem, respond) : createServer(respond);
     closers.push(() => {
       server.closeAllConnections();
       server.close();
     });
     await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
     const { port } = server.address() as AddressInfo;
-    return { asked, port, at: new URL(`http://127.0.0.1:${port}/member`) };
+    return { asked, port, at: new URL(`${pem ? 'https' : 'http'}://127.0.0.1:${port}/member`) };
   }
 
+  test('carry no token without TLS', async () => {
+    writeFileSync(token, 'first');
+    const { asked, port, at } = await served(401);
+    const daemon = createPeerMetrics(open({ port, tokenFile: token }).pages);
+    await expect(daemon.read(at.href, { memberId, clusterId }, 5_000)).rejects.toThrow('--daemon-cacert');
+    expect(asked).toHaveLength(1);
+    expect(JSON.stringify(asked)).not.toContain('first');
+  });
+
   test('reread the token file each time to pick up rotation', async () => {
-    const { asked, port, at } = await served(200);
-    const { pages } = open({ port, tokenFile: token });
+    const authority = await createAuthority();
+    const { asked, port, at } = await served(200, {}, '{}', await issueServerCert(authority));
+    const { pages } = open({ port, tokenFile: token, ca: writeAuthority(directory, authority) });
     for (const text of ['first\n', 'second']) {
       writeFileSync(token, text);
       await pages.read(at, 5_000);

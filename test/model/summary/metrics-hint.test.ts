@@ -16,5 +16,5 @@ function adviseAfter(code: ErrorCode): string | undefined {
 
 test('the hint asks for a daemon only if none has answered', () => {
   expect(adviseAfter('port-closed')).toContain('For the metrics of c, run etcdoc serve there');
-  expect(adviseAfter('token-required')).toContain('For the metrics of c, give the daemons a --token-file');
+  expect(adviseAfter('token-required')).toContain('For the metrics of c, run the daemons with TLS');
 });
