@@ -30,7 +30,7 @@ export function readProcessPlacement(host: HostFiles, pid: number) {
   const isPod = /kubepods/.test(cgroups);
   const isInContainer = isPod || /docker|libpod|containerd|crio/.test(cgroups);
   const unit = /\/system\.slice\/(?:[^/\n]+\/)*([^/\n]+\.service)(?:\/|$)/m.exec(cgroups)?.[1];
-  return { isPod, unit: isInContainer ? undefined : unit };
+  return { isPod, isInContainer, unit: isInContainer ? undefined : unit };
 }
 
 export function listPids(host: HostFiles): number[] {
@@ -39,12 +39,15 @@ export function listPids(host: HostFiles): number[] {
 }
 
 /** Returns the `ETCD_` variables of a process, or undefined if they are unreadable. */
-export function readEtcdEnvironment(host: HostFiles, { pid }: Process): Record<string, string> | undefined {
+export const readEtcdEnvironment = (host: HostFiles, { pid }: Process) => readEnvironment(host, pid, 'ETCD_');
+
+/** Returns the variables whose names start with `prefix`, or undefined if they are unreadable. */
+export function readEnvironment(host: HostFiles, pid: number, prefix: string): Record<string, string> | undefined {
   const entries = readNullSeparated(host, `/proc/${pid}/environ`);
   if (entries === undefined) return undefined;
   return Object.fromEntries(
     entries
-      .filter((entry) => /^ETCD_/.test(entry))
+      .filter((entry) => entry.startsWith(prefix))
       .map((entry) => [entry.slice(0, entry.indexOf('=')), entry.slice(entry.indexOf('=') + 1)]),
   );
 }

@@ -60,9 +60,9 @@ export function readSupervisorConfig(host: HostFiles, launch: Launch): Superviso
 
 function readRancherConfig(host: HostFiles, launch: Launch, product: RancherProduct): SupervisorConfig {
   const rancher = readRancherSettings(host, product);
-  const { config, files, settings, failure, unit } = rancher;
+  const { config, files, settings, findOrigin, failure, unit } = rancher;
   const derive = (key: string, name: string, value: string): PendingSetting => {
-    const file = files.findLast(({ values }) => key in values)?.path ?? unit?.execStart.file ?? config;
+    const file = findOrigin(key)?.file ?? unit?.execStart.file ?? config;
     return { name, value, key, file };
   };
   const [address = ''] = settings['node-ip']?.split(',') ?? [];

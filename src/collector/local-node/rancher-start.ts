@@ -2,7 +2,7 @@ import { dirname } from 'node:path';
 import type { StartFault } from '../../model/sample/local-node.ts';
 import { runUnlessHung } from '../../system/guarded-fs/deferred-fs.ts';
 import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
-import { type RancherProduct, readRancherSettings } from '../discovery/distributions/rancher.ts';
+import { readRancherSettings } from '../discovery/distributions/rancher.ts';
 import type { HostFiles } from '../discovery/host-files.ts';
 import type { Launch } from '../discovery/next-start.ts';
 import { canJudgePath, isGenerated, type StartContext } from './start-context.ts';
@@ -45,16 +45,11 @@ export async function checkRoomForCopy(
   const freeBytes = bfree * bsize + sizes.leftoverBytes;
   if (blocks === 0 || freeBytes >= sizes.databaseBytes) return undefined;
   const names = { directory, databaseBytes: String(sizes.databaseBytes), freeBytes: String(freeBytes) };
-  if (await runUnlessHung(() => hasServerUrl(host, launch?.id === 'k3s' ? 'k3s' : 'rke2')))
+  if (await runUnlessHung(() => readRancherSettings(host, launch?.id === 'k3s' ? 'k3s' : 'rke2').settings.server))
     return { effect: 'exit', answer: 'unknown', isSilent: true, fact: { kind: 'no-room-for-fallback', ...names } };
   return { effect: 'exit', answer: 'no', fact: { kind: 'no-room-for-copy', ...names } };
 }
 
-function findServerDirectory(launch: Launch): string | undefined {
+export function findServerDirectory(launch: Launch): string | undefined {
   return isGenerated(launch) ? /^(.*\/server)\/db\/etcd\/config$/.exec(launch.path)?.[1] : undefined;
-}
-
-function hasServerUrl(host: HostFiles, product: RancherProduct): boolean {
-  const { settings, unit } = readRancherSettings(host, product);
-  return Boolean(settings.server || settings.s || unit?.environment[`${product.toUpperCase()}_URL`]);
 }

@@ -1,6 +1,8 @@
+import { constants } from 'node:fs';
 import { resolve } from 'node:path';
 import { distributionProfiles } from '../../../model/commands/distributions.ts';
 import { type ForcedStart, isTrueSetting } from '../../../model/sample/next-start.ts';
+import { getOwn } from '../../../util/json.ts';
 import {
   type DiscoveryOutcome,
   type DistributionProbe,
@@ -18,6 +20,7 @@ import { readUnit } from '../systemd/read-unit.ts';
 import { isPortClosed } from '../tcp-table.ts';
 import { parseClientEndpoints } from '../urls.ts';
 import { readHostYaml, toFlagValues } from '../yaml-values.ts';
+import { listEnvironmentLayers, type SettingsLayer } from './rancher-environment.ts';
 
 /** RKE2: etcd in a static pod, described by the config file that RKE2 writes. */
 export const rke2: DistributionProbe = { id: 'rke2', probe: (host) => probeRancher(host, 'rke2') };
@@ -126,41 +129,54 @@ function evaluateDatastore(host: HostFiles, endpoint: string, settings: Settings
   return evaluateSettings(host, {}, { endpoints, ca: settings['datastore-cafile'], pairs });
 }
 
-/** Merges config.yaml, the sorted files of config.yaml.d, and the environment and flags of the systemd unit. */
+/** Merges the environment, config.yaml, the sorted files of config.yaml.d and the unit's flags. The last one wins. */
 export function readRancherSettings(host: HostFiles, product: RancherProduct) {
   const unit = readUnit(host, product === 'rke2' ? 'rke2-server.service' : 'k3s.service');
-  const getVariable = (name: string) => unit?.environment[`${product.toUpperCase()}_${name}`];
+  const variables = listEnvironmentLayers(host, product, unit);
   const args = unit?.args ?? [];
   const flags = readFlags(args);
   // A `-c` before `server` belongs to a shell.
-  const named = getVariable('CONFIG_FILE') || flags.config || readFlags(args.slice(args.indexOf('server'))).c;
+  const named = mergeLayers(variables).config || flags.config || readFlags(args.slice(args.indexOf('server'))).c;
   // A URL is not fetched, and could hold a token.
   const config = named?.startsWith('/') ? named : `/etc/rancher/${product}/config.yaml`;
-  const dropIns = host.list(`${config}.d`).filter((file) => /\.ya?ml$/.test(file));
+  const dropIns = host
+    .list(`${config}.d`)
+    .filter((file) => /\.ya?ml$/i.test(file) && !isDirectory(host, `${config}.d/${file}`));
   const isMissing = config === named && dropIns.length === 0 && !existsOnHost(host, config);
   let failure: ProbedLocation | undefined = isMissing ? { path: config, outcome: toMissingConfig(config) } : undefined;
   const files: { readonly path: string; readonly values: Settings }[] = [];
   for (const path of [config, ...dropIns.toSorted().map((file) => `${config}.d/${file}`)]) {
     const read = readHostYaml(host, path);
-    if (read.state === 'value') files.push({ path, values: toFlagValues(read.value) });
+    if (read.state === 'value') files.push({ path, values: expandAliases(toFlagValues(read.value)) });
     else if (read.state !== 'absent') failure ??= { path, outcome: toConfigFailure(path, read) };
   }
-  const fromFiles = Object.assign({}, ...files.map(({ values }) => values)) as Settings;
-  const dataDir = flags['data-dir'] ?? flags.d ?? fromFiles['data-dir'] ?? getVariable('DATA_DIR');
-  const settings: Settings = { ...fromFiles, ...flags, ...(dataDir !== undefined && { 'data-dir': dataDir }) };
-  return { settings, config, failure, files, unit };
+  const layers: readonly SettingsLayer[] = [
+    ...variables,
+    ...files.map(({ path, values }) => ({ origin: { kind: 'config-key', file: path } as const, values })),
+    { origin: { kind: 'flag', file: unit?.execStart.file, isInUnit: true }, values: expandAliases(flags) },
+  ];
+  const findOrigin = (name: string) => layers.findLast(({ values }) => name in values)?.origin;
+  return { settings: mergeLayers(layers), findOrigin, config, failure, files, unit };
 }
+
+const mergeLayers = (layers: readonly SettingsLayer[]): Settings =>
+  Object.assign({}, ...layers.map(({ values }) => values));
+
+const isDirectory = (host: HostFiles, path: string): boolean =>
+  ((host.stat(path)?.mode ?? 0) & constants.S_IFMT) === constants.S_IFDIR;
+
+const aliases: Settings = { d: 'data-dir', s: 'server', t: 'token' };
+
+const expandAliases = (values: Settings): Settings =>
+  Object.fromEntries(Object.entries(values).map(([name, value]) => [getOwn(aliases, name) ?? name, value]));
 
 /** Finds a `cluster-reset`, or an `etcd-arg` with force-new-cluster, that the next start of the server would apply. */
 export function findRancherForcedStart(host: HostFiles, product: RancherProduct): ForcedStart | undefined {
-  const { settings, files, unit } = readRancherSettings(host, product);
+  const { settings, findOrigin, files, unit } = readRancherSettings(host, product);
   const args = unit?.args ?? [];
   const inUnit = { kind: 'flag', file: unit?.execStart.file, isInUnit: true } as const;
-  if (isTrueSetting(readFlags(args)['cluster-reset'])) return { ...inUnit, option: 'cluster-reset' };
-  if (isTrueSetting(settings['cluster-reset'])) {
-    const file = files.findLast(({ values }) => values['cluster-reset'] !== undefined)?.path;
-    return { kind: 'config-key', file, option: 'cluster-reset' };
-  }
+  const reset = findOrigin('cluster-reset');
+  if (reset && isTrueSetting(settings['cluster-reset'])) return { ...reset, option: 'cluster-reset' };
   if (args.some(hasForcingArg)) return { ...inUnit, option: 'etcd-arg' };
   const forcing = listEtcdArgs(files).find(({ text }) => hasForcingArg(text));
   return forcing && { kind: 'config-key', file: forcing.file, option: 'etcd-arg' };
