@@ -7,7 +7,7 @@ import { distributionProbes, isSameDataDir } from './discover.ts';
 import { probeUnit } from './distributions/host-services.ts';
 import { listTrustedServers, readProcessServer } from './distributions/process.ts';
 import type { EtcdServer } from './etcd-server.ts';
-import type { HostFiles } from './host-files.ts';
+import { existsOnHost, type HostFiles } from './host-files.ts';
 import { openProcessRoot, readEtcdProcess, readProcessPlacement } from './processes.ts';
 import { isUnitMasked, readUnit, type SystemdUnit, type VariableSource } from './systemd/read-unit.ts';
 
@@ -136,10 +136,25 @@ const fileRoles: Readonly<Partial<Record<DistributionId, 'manager' | 'command' |
 
 type ServerTest = (server: EtcdServer | undefined) => boolean;
 
+/** A process that was started by hand can be in any unit, such as that of sshd. */
+export function findOwnUnit(host: HostFiles, pid: number | undefined): string | undefined {
+  const unit = pid === undefined ? undefined : readProcessPlacement(host, pid).unit;
+  return unit?.includes('etcd') ? unit : undefined;
+}
+
+/** Whether the process uses a certificate that kubeadm has put on this host, and can be the kubelet's static pod. */
+export function isKubeadmMember(host: HostFiles, running: Launch | undefined): boolean {
+  const { pid, sources } = running?.server ?? {};
+  const certificate = sources?.flags?.['cert-file'];
+  if (pid === undefined || !certificate?.endsWith('/etcd/server.crt') || !existsOnHost(host, certificate)) return false;
+  const { isPod, isInContainer } = readProcessPlacement(host, pid);
+  return isPod || (certificate.startsWith('/etc/kubernetes/pki/') && !isInContainer && !findOwnUnit(host, pid));
+}
+
 function findConfigured(host: HostFiles, isSame: ServerTest, pid: number | undefined): Launch | undefined {
   const placement = pid === undefined ? undefined : readProcessPlacement(host, pid);
-  // A process that was started by hand can be in any unit, such as that of sshd.
-  const own = placement?.unit?.includes('etcd') ? readUnitLaunch(host, placement.unit) : undefined;
+  const ownUnit = findOwnUnit(host, pid);
+  const own = ownUnit === undefined ? undefined : readUnitLaunch(host, ownUnit);
   if (own?.isComplete) return own;
   const managed = findFileLaunch(host, isSame, ['manager', 'command']);
   if (managed !== undefined || placement?.isPod) return managed;
@@ -182,8 +197,8 @@ function findFileLaunch(
 
 /** Says what is wrong with each file that starts etcd, but is invalid or names a config that does not exist. */
 export function listUnreadableLaunches(host: HostFiles, { pid }: NextStartQuery): readonly FileFailure[] {
-  const unit = pid === undefined ? undefined : readProcessPlacement(host, pid).unit;
-  const own = unit?.includes('etcd') ? readUnit(host, unit) : undefined;
+  const unit = findOwnUnit(host, pid);
+  const own = unit === undefined ? undefined : readUnit(host, unit);
   if (own?.hasUnknownSpecifier) return [];
   const locations = own
     ? [probeUnit(host, own)]

@@ -4,7 +4,13 @@ import { sumSeries } from '../../model/sample/series-index.ts';
 import { type DeferredRequests, runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import type { EtcdSettings } from '../discovery/evaluate-settings.ts';
 import { type HostFiles, openHost } from '../discovery/host-files.ts';
-import { type NextStart, type NextStartQuery, readNextStart } from '../discovery/next-start.ts';
+import {
+  findOwnUnit,
+  isKubeadmMember,
+  type NextStart,
+  type NextStartQuery,
+  readNextStart,
+} from '../discovery/next-start.ts';
 import { findDrift, findNewProgram } from '../discovery/settings-drift.ts';
 import { findUnusualStart } from '../discovery/unusual-start.ts';
 import { inspectForcedStart } from './forced-start.ts';
@@ -33,7 +39,7 @@ export function createSettingsInspector(hostRoot: string | undefined) {
     const process = { startedAt, loadedConfig, reported: listReported(member), newProgram };
     const drift = await runDeferredReads(() => findDrift(host, next, process));
     start ??= next.running && { unusual: findUnusualStart(host, next.running.server) };
-    return { ...risks, ...start, drift };
+    return { ...risks, ...start, drift, ...(drift === undefined && files.isSupervised && { isSupervised: true }) };
   };
 }
 
@@ -45,6 +51,7 @@ function readStartFacts(host: HostFiles, { configured, running }: NextStart) {
     startedAt,
     isConfigLoaded: configFile !== undefined && (host.stat(configFile)?.ctimeMs ?? Number.NaN) <= startedAt + startupMs,
     newProgram: findNewProgram(host, pid, configured?.program),
+    isSupervised: configured?.id === 'k3s' || findOwnUnit(host, pid) !== undefined || isKubeadmMember(host, running),
   };
 }
 

@@ -22,13 +22,14 @@ import type { EtcdSettings } from '../discovery/evaluate-settings.ts';
 import { parseMember } from '../discovery/evaluate-settings.ts';
 import { type HostFiles, openHost } from '../discovery/host-files.ts';
 import {
+  findOwnUnit,
   type Launch,
   listUnreadableLaunches,
   type NextStart,
   type NextStartQuery,
   readNextStart,
 } from '../discovery/next-start.ts';
-import { isInSameNamespace, readProcessPlacement } from '../discovery/processes.ts';
+import { isInSameNamespace } from '../discovery/processes.ts';
 import { findNewProgram, listOtherManifests, readImageVersion } from '../discovery/settings-drift.ts';
 import { detectVisibility, type Visibility } from '../discovery/visibility.ts';
 import { readProcessStart } from '../host/process-stats.ts';
@@ -37,9 +38,11 @@ import { findWalOwner } from '../wal/wal-files.ts';
 import { findLaunchChanges } from './changed-files.ts';
 import { findTruncatedWal } from './data-faults.ts';
 import { readPodError } from './kubelet-errors.ts';
+import { findMissingStarter } from './missing-starter.ts';
 import { readSupervisorConfig } from './pending-settings.ts';
 import { probeApiServerClient } from './probe-client.ts';
 import { checkRoomForCopy } from './rancher-start.ts';
+import { checkServerToken, listBootstrapKeys } from './server-token.ts';
 import { canJudgePath, type RunningEtcd, type StartContext } from './start-context.ts';
 import { findStartFaults, toUnreadableFault } from './start-faults.ts';
 import { inspectSupervisor, type ShownUnit, showUnit, startsAtBoot } from './supervisor.ts';
@@ -102,6 +105,22 @@ export function createNodeInspector(connection: LocalConnection, signal: AbortSi
     return { apiServer, ignoredPeers, configured, faults: [...faults, ...inWal.filter(isPresent)], inspection };
   }
 
+  /** Free space and the cluster's token change without a change of any file that the cache tracks. */
+  async function findUncachedFaults(
+    place: Place,
+    { next }: Setup,
+    member: MemberSample | undefined,
+    unit: ShownUnit | undefined,
+  ) {
+    const faults = await Promise.all([
+      checkRoomForCopy(place, next?.configured),
+      member?.status &&
+        checkServerToken(place, next?.configured, () => listBootstrapKeys(connection, member.endpoint, signal)),
+      member && hasResponded(member) && runUnlessHung(() => findMissingStarter(place, next, unit)),
+    ]);
+    return faults.filter(isPresent);
+  }
+
   // The database changes with every write, so it would always invalidate the cache.
   const listReadPaths = (): readonly string[] =>
     [...requests.setup.values(), ...requests.faults.values()].flatMap(([, path]) =>
@@ -121,12 +140,11 @@ export function createNodeInspector(connection: LocalConnection, signal: AbortSi
     const unitKey = `${unit?.shown.MainPID} ${unit?.shown.NeedDaemonReload}`;
     if (cache?.unitKey !== unitKey) cache = undefined;
     const isRunning = member !== undefined && hasResponded(member);
-    const [start, supervision, podError, noRoom] = await Promise.all([
+    const [start, supervision, podError, uncached] = await Promise.all([
       cache?.start ?? inspectStart(place, query, setup, unit),
       unit && inspectSupervisor(place, unit, isRunning, signal),
       isRunning || !setup.kubeletLog ? undefined : readPodError(host, setup.kubeletLog).catch(() => undefined),
-      // Free space changes without a change of any file, so this result is never cached.
-      checkRoomForCopy(place, setup.next?.configured),
+      findUncachedFaults(place, setup, member, unit),
     ]);
     if (canCache && hasPassed(start, setup))
       cache ??= {
@@ -137,7 +155,11 @@ export function createNodeInspector(connection: LocalConnection, signal: AbortSi
         start,
         hasChanged: await trackFileChanges(listReadPaths(), sample.at),
       };
-    const faults = [...(supervision?.faults ?? []), ...start.faults, noRoom].filter(isPresent).slice(0, maxFaults);
+    const found = [...(supervision?.faults ?? []), ...start.faults, ...uncached];
+    // A note must not displace a refusal.
+    const faults = found
+      .toSorted((a, b) => Number(a.answer === 'note') - Number(b.answer === 'note'))
+      .slice(0, maxFaults);
     const bootUnit = unit && { name: shorten(`${unit.unit}.service`), startsAtBoot: startsAtBoot(unit.shown) };
     return {
       apiServer: start.apiServer,
@@ -213,23 +235,20 @@ function readSetup(place: Place, connection: LocalConnection, query: NodeQuery) 
     client: apiServer && canProbe ? { endpoints: apiServer.endpoints, tls: { ca, cert, key } } : undefined,
     addresses: addresses.length > 0 ? addresses : undefined,
     version: launch && findNextVersion(host, launch, query),
-    unit: findStartingUnit(launch, distribution) ?? findOwnUnit(host, query.pid),
+    unit: findStartingUnit(launch, distribution) ?? toEtcdUnit(findOwnUnit(host, query.pid)),
     kubeletLog:
       distribution === 'rke2' && toKubeletLogFile(getRancherRoot('rke2', launch?.server.settings['data-dir'])),
     unreadable: launch?.isComplete || visibility.kind !== 'host' ? [] : listUnreadableLaunches(host, query),
   };
 }
 
+const toEtcdUnit = (name: string | undefined) =>
+  name === undefined ? undefined : { unit: name.replace(/\.service$/, ''), isEtcd: true };
+
 function findStartingUnit(launch: Launch | undefined, distribution: DistributionId | undefined) {
-  if (launch?.unit !== undefined) return { unit: launch.unit.name.replace(/\.service$/, ''), isEtcd: true };
+  if (launch?.unit !== undefined) return toEtcdUnit(launch.unit.name);
   const unit = getDistributionProfile(distribution).startingUnit;
   return unit === undefined ? undefined : { unit };
-}
-
-/** The unit of a process whose files are gone. One that was started by hand can be in any unit, such as sshd's. */
-function findOwnUnit(host: HostFiles, pid: number | undefined) {
-  const unit = pid === undefined ? undefined : readProcessPlacement(host, pid).unit;
-  return unit?.includes('etcd') ? { unit: unit.replace(/\.service$/, ''), isEtcd: true } : undefined;
 }
 
 /** The tag of the image, or else the running release, unless its executable or image can have changed. */

@@ -21,7 +21,7 @@ type SupervisorReport = {
 
 const properties = [
   'LoadState,ActiveState,SubState,Result,NRestarts,MainPID,NeedDaemonReload',
-  'UnitFileState,WantedBy,RequiredBy,TriggeredBy',
+  'FragmentPath,UnitFileState,WantedBy,RequiredBy,TriggeredBy',
 ].join();
 /** systemd can take seconds on a busy host. */
 const showTimeoutMs = 3000;
@@ -117,7 +117,7 @@ function findFailure({ unit, state, isEtcd, lastError = '' }: SupervisorSample):
 }
 
 /** Something else starts etcd, such as a kubelet from a snap. A unit whose file was deleted stays active. */
-const isUnknownToSystemd = ({ LoadState, ActiveState }: UnitProperties): boolean =>
+export const isUnknownToSystemd = ({ LoadState, ActiveState }: UnitProperties): boolean =>
   LoadState === 'not-found' && ActiveState !== 'active';
 
 /** In these states, a unit starts at boot if another one depends on it. */

@@ -55,7 +55,8 @@ export function watchLocalNode(connection: LocalConnection, signal: AbortSignal)
   return (sample, ownDataDir) => {
     const { memberId, pid } = sample.localEtcd ?? {};
     const member = sample.members.find(({ id }) => id === memberId);
-    hasFiles ||= member?.host?.nextStart?.drift !== undefined;
+    const { drift, isSupervised = false } = member?.host?.nextStart ?? {};
+    hasFiles ||= drift !== undefined || isSupervised;
     const ownClient = findOwnTlsError(sample, connection);
     if (!hasFiles && ownClient === undefined) return sample;
     const { inspection, ...node } = hasFiles ? describeNode({ sample, member, pid, dataDir: ownDataDir }) : {};

@@ -166,6 +166,7 @@ const nextStart = z.object({
   forced: forcedStart.optional(),
   drift: drift.optional(),
   unusual: unusualStartSchema.optional(),
+  isSupervised: z.boolean().optional(),
 } satisfies FieldSchemas<NextStartSample>);
 
 const startFault = z.object({

@@ -122,6 +122,10 @@ const wordings: Wordings = {
     text: `the kubelet can start etcd from ${file} instead of ${manifest}`,
     remedy: `Move ${file} out of that directory`,
   }),
+  'no-manifest': ({ manifest }) => ({
+    text: `${manifest} does not exist, so nothing would start etcd`,
+    remedy: `Restore ${manifest}`,
+  }),
   'file-missing': ({ file, config }) => ({ text: `${file} does not exist`, remedy: restoreProgram(config) }),
   'not-executable': ({ file, config }) => ({ text: `${file} is not executable`, remedy: restoreProgram(config) }),
   'rejected-setting': ({ setting, config, problem, fix, value }) => ({
@@ -172,6 +176,13 @@ const wordings: Wordings = {
   'no-room-for-copy': describeMissingRoom(''),
   'no-room-for-fallback': describeMissingRoom(' if its server URL is unreachable'),
 
+  'token-rejected': ({ file }) => ({
+    text: `the server token in ${file || 'its environment'} does not open the cluster's bootstrap data`,
+    remedy: 'Set the current token. After a rotation, it is in server/token on the server that ran the rotation',
+  }),
+  'token-unread': () => ({ text: 'its server token is not checked', remedy: '' }),
+  'no-bootstrap-data': () => ({ text: 'etcd has no bootstrap data to check its server token against', remedy: '' }),
+
   'foreign-address': ({ address, flag, config }) => ({
     text: `${address} (--${flag}) is not an address of this host`,
     remedy: `Give the host that address back, or correct ${config}`,
@@ -217,6 +228,10 @@ const wordings: Wordings = {
   'unit-not-loaded': ({ unit, state }) => ({
     text: `systemd cannot load ${unit}.service (${state})`,
     remedy: `Correct the error that systemctl status ${quoteShellArg(unit)} shows, and run systemctl daemon-reload`,
+  }),
+  'unit-removed': ({ unit }) => ({
+    text: `${unit}.service does not exist, so nothing would start etcd`,
+    remedy: `Restore ${unit}.service, and run systemctl daemon-reload`,
   }),
   'unit-masked': describeBoot('unmask'),
   'unit-not-enabled': describeBoot('enable'),

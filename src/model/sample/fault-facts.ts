@@ -12,6 +12,7 @@ export const faultFields = {
   unreadable: ['file', 'problem'],
   'manifest-moved': ['manifest', 'file'],
   'stray-manifest': ['manifest', 'file'],
+  'no-manifest': ['manifest'],
   'file-missing': ['file', 'config'],
   'not-executable': ['file', 'config'],
   'rejected-setting': ['setting', 'config', 'problem', 'fix', 'value'],
@@ -31,6 +32,10 @@ export const faultFields = {
   'read-only': ['directory', 'mountPoint'],
   'no-room-for-copy': copyFields,
   'no-room-for-fallback': copyFields,
+  // The token of an RKE2 or K3s server. `file` is empty if only the server's process has it.
+  'token-rejected': ['file'],
+  'token-unread': [],
+  'no-bootstrap-data': [],
   // Addresses. A server is a node of RKE2 or K3s.
   'foreign-address': ['address', 'flag', 'config'],
   'member-moved': ['listed', 'address'],
@@ -54,6 +59,7 @@ export const faultFields = {
   'supervisor-failing': ['unit', 'error'],
   'journal-timeout': ['unit'],
   'unit-not-loaded': ['unit', 'state'],
+  'unit-removed': ['unit'],
   'unit-masked': ['unit', 'state'],
   'unit-not-enabled': ['unit', 'state'],
   /** A fault that is stored as text instead of facts. */

@@ -14,6 +14,8 @@ export type NextStartSample = {
   /** Undefined if there are no files to compare the process with. */
   readonly drift?: SettingsDrift | undefined;
   readonly unusual?: UnusualStart | undefined;
+  /** Set without `drift` if a unit, the kubelet or K3s has started etcd, so that its files should exist. */
+  readonly isSupervised?: boolean | undefined;
 };
 
 /** How a running etcd differs from its files. */

@@ -209,6 +209,7 @@ const sample: EveryField<ClusterSample> = {
             uncompared: '/d',
           },
           unusual: { connections: ['HTTP_PROXY set'], speed: ['GOGC=1'] },
+          isSupervised: true,
           forced: { kind: 'flag', file: '/etc/unit', option: 'etcd-arg', needsReload: true, isInUnit: true },
         },
         startFiles: {

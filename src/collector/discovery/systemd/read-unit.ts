@@ -1,5 +1,6 @@
 import { hostname } from 'node:os';
 import { existsOnHost, globHostFiles, type HostFiles } from '../host-files.ts';
+import { canSeePath, type Visibility } from '../visibility.ts';
 import { parseExecStart, parseUnitAssignments, parseUnitEnvFile, splitUnitValue } from './unit-syntax.ts';
 
 /** A service's expanded command line and its environment. */
@@ -35,6 +36,10 @@ export type VariableSource = {
   readonly variables: Readonly<Record<string, string>>;
   readonly isEnvFile: boolean;
 };
+
+/** Whether the installed units are visible, so that one which is not found does not exist. */
+export const canSeeUnits = (host: HostFiles, visibility: Visibility): boolean =>
+  ['/etc', '/usr/lib', '/usr/local/lib'].every((root) => canSeePath(visibility, host.path(`${root}/systemd/system`)));
 
 /** Whether systemd refuses to start the unit. */
 export function isUnitMasked(host: HostFiles, name: string): boolean {
