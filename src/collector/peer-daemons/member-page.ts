@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import * as z from 'zod';
 import { isGapBetween } from '../../model/history/store/elapsed-time.ts';
+import { listReportedRisks } from '../../model/maintenance/reported-risks.ts';
 import { hostCounters, hostGauges } from '../../model/sample/host-sample.ts';
 import type { MetricSet, PageShape } from '../../model/sample/metric-set.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
@@ -86,7 +87,7 @@ export type ExpectedMember = {
   /** Host and port, for errors. */
   readonly host: string;
   readonly shape?: PageShape | undefined;
-  /** The daemon has a certificate of the CA in `--daemon-cacert`. Otherwise only its measurements count. */
+  /** The daemon has a certificate of the CA in `--daemon-cacert`. Otherwise its claims can only withhold a yes. */
   readonly isVerified: boolean;
 };
 
@@ -135,15 +136,15 @@ export function readMemberPage(text: string, expected: ExpectedMember): MemberPa
 /** These series declare a state. An alarm asserts a fault, and a defragmentation excuses one. */
 const claimFamilies = ['etcd_debugging_server_alarms', 'etcd_disk_defrag_inflight'];
 
-/** Keeps the kernel's counters and gauges, and drops what the daemon says about files, settings and processes. */
+/** Keeps the kernel's counters and gauges. Of what the daemon says about files and settings, only the kinds remain. */
 function dropHostClaims(member: MemberSample): MemberSample {
   const { host } = member;
   if (host === undefined) return member;
   const stats = [...hostCounters, ...hostGauges].flatMap((name) => (name in host ? [[name, host[name]]] : []));
-  return {
-    ...member,
-    host: { ...Object.fromEntries(stats), upSeconds: host.upSeconds, etcdStartSeconds: host.etcdStartSeconds },
-  };
+  const { upSeconds, etcdStartSeconds } = host;
+  const risks = listReportedRisks(member, Date.now());
+  const reportedRisks = risks.length > 0 ? risks : undefined;
+  return { ...member, host: { ...Object.fromEntries(stats), upSeconds, etcdStartSeconds, reportedRisks } };
 }
 
 function parsePage(text: string, host: string): z.infer<typeof schema> {

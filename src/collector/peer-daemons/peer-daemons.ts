@@ -1,3 +1,5 @@
+import { listReportedRisks } from '../../model/maintenance/reported-risks.ts';
+import { hasResponded } from '../../model/sample/access.ts';
 import type { HostSample } from '../../model/sample/host-sample.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
 import { type CredentialFile, readDaemonToken, toCredentialFile } from '../../system/credential-file.ts';
@@ -67,13 +69,15 @@ type PeerState = {
   retryAt: number;
   /** How many more consecutive failures are treated as a daemon restart. */
   failuresLeft: number;
+  /** A request has ended, with or without a page. */
+  wasAsked?: boolean;
 };
 
 const maxFailures = 12;
 
 /**
- * Adds host metrics from peer daemons to remote members that are scraped directly. Errors are ignored, because no
- * verdict depends on this data.
+ * Adds host metrics from peer daemons to remote members that are scraped directly. Errors are ignored, because most
+ * hosts run no daemon.
  */
 export function createPeerHosts({ pages, listUrls }: Pick<PeerDaemonAccess, 'pages' | 'listUrls'>) {
   const peers = new Map<string, PeerState>();
@@ -95,19 +99,46 @@ export function createPeerHosts({ pages, listUrls }: Pick<PeerDaemonAccess, 'pag
     peer.host = await peer.daemon
       .read(url, { memberId: member.id, clusterId }, timeoutMs)
       .then(peer.daemon.getHost, () => undefined);
+    peer.wasAsked = true;
     peer.failuresLeft = peer.host ? maxFailures : peer.failuresLeft - 1;
     peer.retryAt = peer.host ? 0 : performance.now() + (peer.failuresLeft > 0 ? backoffMs.known : backoffMs.unknown);
   };
 
-  return async (sample: ClusterSample): Promise<ClusterSample> => {
+  const addHosts = async (sample: ClusterSample): Promise<ClusterSample> => {
     const { clusterId } = sample;
     dropUnlistedIds(peers, sample.members);
     if (clusterId === undefined || !sample.members.some(findUrl)) return sample;
     await waitAtMost(Promise.all(sample.members.map((member) => fetchHost(member, clusterId))), waitMs);
     const members = sample.members.map((member) => {
-      const host = findUrl(member) && peers.get(member.id)?.host;
-      return host ? { ...member, host } : member;
+      const peer = findUrl(member) && peers.get(member.id);
+      if (!peer) return member;
+      if (!peer.wasAsked) return { ...member, isDaemonPending: true };
+      return peer.host ? { ...member, host: peer.host } : member;
     });
     return { ...sample, members };
+  };
+
+  const keepRisks = createRiskMemory();
+  return async (sample: ClusterSample): Promise<ClusterSample> => keepRisks(await addHosts(sample));
+}
+
+/** Repeats the risks of a daemon that has stopped responding, so that one failed request cannot open the gate. */
+function createRiskMemory() {
+  const relayed = new Map<string, { readonly member: MemberSample; readonly mono: number }>();
+
+  const restore = (member: MemberSample, at: number): MemberSample => {
+    const mono = performance.now();
+    if (member.host?.from !== undefined) relayed.set(member.id, { member, mono });
+    const last = relayed.get(member.id);
+    if (member.host !== undefined || last?.member.host === undefined || !hasResponded(member)) return member;
+    if (mono - last.mono > maxFailures * backoffMs.known) return member;
+    const { upSeconds, from, reportedRisks: risks = listReportedRisks(last.member, at) } = last.member.host;
+    const reportedRisks = risks.filter((risk) => risk !== 'pending');
+    return reportedRisks.length === 0 ? member : { ...member, host: { upSeconds, from, reportedRisks } };
+  };
+
+  return (sample: ClusterSample): ClusterSample => {
+    dropUnlistedIds(relayed, sample.members);
+    return { ...sample, members: sample.members.map((member) => restore(member, sample.at)) };
   };
 }

@@ -10,6 +10,7 @@ import {
   hostCounters,
   hostGauges,
   processStates,
+  reportedRisks,
   type StartFiles,
   type VolatileData,
   volatileStorages,
@@ -236,6 +237,7 @@ export const hostSchema = z.object({
   startFaults,
   inspection: inspection.optional(),
   isStartPending: z.boolean().optional(),
+  reportedRisks: z.array(z.enum(reportedRisks)).max(reportedRisks.length).readonly().optional(),
   etcdProcess: etcdProcess.optional(),
   from: zText.optional(),
 } satisfies FieldSchemas<HostSample>);

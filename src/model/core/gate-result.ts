@@ -29,8 +29,10 @@ export type Caveat = {
   readonly id: string;
   readonly answer: 'note';
   readonly reason: string;
-  /** Completes "... not checked". Without it, only the list of conditions shows the caveat. */
+  /** Completes "... not checked". */
   readonly brief?: string | undefined;
+  /** Nothing was seen, so a short yes omits the reason. */
+  readonly isRoutine?: boolean | undefined;
   /** The reason as the list of conditions shows it, where a label already names the subject. */
   readonly listed?: string | undefined;
   readonly remedy?: Step | undefined;

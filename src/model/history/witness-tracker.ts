@@ -1,7 +1,7 @@
 import { dropUnlistedIds } from '../../util/collections.ts';
 import { joinNames, plural } from '../../util/format.ts';
 import { timings } from '../core/timings.ts';
-import { getMemberLabel, isRefusal } from '../sample/access.ts';
+import { getMemberLabel, hasUnverifiedPage, isRefusal } from '../sample/access.ts';
 import { privatePortText } from '../sample/client-urls.ts';
 import { getPeerLinkState, listMetricSets } from '../sample/peer-link-state.ts';
 import type { PeerPortSample } from '../sample/peer-port-sample.ts';
@@ -56,9 +56,8 @@ export function createWitnessTracker() {
   };
 }
 
-/** A page that anybody can have written is no witness for another member. */
 const dropUnverifiedPage = (member: MemberSample): MemberSample =>
-  member.metrics?.relay?.isUnverified ? { ...member, metrics: undefined } : member;
+  hasUnverifiedPage(member) ? { ...member, metrics: undefined } : member;
 
 const privatePort: SampleError = { kind: 'address', text: privatePortText };
 

@@ -4,7 +4,7 @@ import { capitalize } from '../../util/strings.ts';
 import { type Commands, createCommands } from '../commands/commands.ts';
 import type { DistributionId } from '../commands/distributions.ts';
 import type { ConnectionSettings } from '../commands/etcdctl.ts';
-import type { Caveat, Refusal } from '../core/gate-result.ts';
+import type { Refusal } from '../core/gate-result.ts';
 import { listForms, type Message, withDetails } from '../core/message.ts';
 import type { IgnorableReason } from '../core/option-values.ts';
 import { isPresent, type Step } from '../core/step.ts';
@@ -14,6 +14,7 @@ import { selectMembersByName } from '../view/members/members.ts';
 import { isVoter } from '../view/quorum.ts';
 import type { ClusterView, MemberView } from '../view/view.ts';
 import type { DrainContext } from './condition.ts';
+import { isDoubt } from './condition-text.ts';
 import {
   type CheckedCondition,
   checkDrainConditions,
@@ -130,11 +131,12 @@ function listBlockers(conditions: readonly CheckedCondition[], label: string): r
   const select = (isStart: boolean) =>
     conditions.flatMap(({ group, blockers }) => ((group === 'next start') === isStart ? blockers : []));
   const [risk] = select(true).toSorted((a, b) => rank(a) - rank(b));
-  const blockers = [...select(false), ...(risk ? [risk.isTransient ? risk : describeRestartRisk(risk, label)] : [])];
+  const blockers = [...select(false), ...(risk ? [describeRestartRisk(risk, label)] : [])];
   return blockers.sort((a, b) => rank(a) - rank(b));
 }
 
 function describeRestartRisk(risk: Refusal, label: string): Refusal {
+  if (risk.isTransient || risk.id === 'reported-risk') return risk;
   const failure = risk.id === 'start-clients' ? 'would not serve its clients' : 'could not rejoin';
   const verdict = risk.answer === 'no' ? failure : 'is not verified as safe to restart';
   return { ...risk, reason: `it ${verdict}: ${risk.reason}`, brief: `${label} ${verdict}` };
@@ -148,17 +150,12 @@ function rank({ id, answer, isTransient }: Refusal): number {
   return isTransient ? 6 : 3;
 }
 
-/** A rule's own note always counts. A missing proof counts if it names its subject. */
-const isNotable = ({ id, brief }: Caveat): boolean => id !== 'not-checked' || brief !== undefined;
-
 function listCaveats(conditions: readonly CheckedCondition[]): readonly string[] {
   const texts = new Set<string>();
   for (const { id, results, ignored } of conditions) {
     for (const { brief, reason, ignoredAs = id } of ignored) texts.add(`ignored (${ignoredAs}): ${brief ?? reason}`);
-    for (const result of results) {
-      const isLatencyNote = id === 'latency' && result.answer === 'yes' && !result.isRoutine;
-      if (isLatencyNote || (result.answer === 'note' && isNotable(result))) texts.add(result.reason);
-    }
+    for (const result of results)
+      if (isDoubt(id, result) || (result.answer === 'note' && result.brief)) texts.add(result.reason);
   }
   return [...texts];
 }

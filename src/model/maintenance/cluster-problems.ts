@@ -14,6 +14,7 @@ import type { Alarm, MemberView } from '../view/view.ts';
 import { listForcedMembers } from './forced-start.ts';
 import { describeLock, findActiveLock, grantLockPermission, lockPermission } from './lock.ts';
 import { listPartitionedPairs } from './peer-links.ts';
+import { refuseReportedRisk, reportsRisk } from './reported-risks.ts';
 import { findVoterProblem } from './voter-problems.ts';
 
 const { no, unknown, pending } = gateResults;
@@ -117,10 +118,12 @@ function checkLock(facts: Facts): Refusal<ProblemId> | undefined {
 
 /** Blocks the maintenance of every member, because the forced one can restart at any time. */
 function checkForcedStarts(facts: Facts): readonly Refusal<ProblemId>[] {
-  return listForcedMembers(facts).map(({ member, isCertain, reason, remedy }) => ({
+  const forced = listForcedMembers(facts).map(({ member, isCertain, reason, remedy }) => ({
     ...(isCertain ? no : unknown)('force-new-cluster', reason, remedy),
     brief: `${member.label} ${isCertain ? 'has' : 'was started with'} force-new-cluster`,
   }));
+  const reporting = facts.members.filter((member) => reportsRisk(member, 'force-new-cluster'));
+  return [...forced, ...reporting.map(({ label }) => refuseReportedRisk('force-new-cluster', label))];
 }
 
 function checkMember(member: MemberView): Refusal<ProblemId> | undefined {

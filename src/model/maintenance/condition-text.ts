@@ -1,9 +1,8 @@
 import { joinNames } from '../../util/format.ts';
-import { capitalize } from '../../util/strings.ts';
 import type { GateResult } from '../core/gate-result.ts';
 import type { IgnorableReason } from '../core/option-values.ts';
 import { isPresent } from '../core/step.ts';
-import type { CheckedCondition, ConditionGroup } from './drain-conditions.ts';
+import type { CheckedCondition, ConditionGroup, ConditionId } from './drain-conditions.ts';
 
 const groups: readonly ConditionGroup[] = ['etcd', 'Kubernetes', 'next start'];
 
@@ -38,9 +37,11 @@ export const describeApproval = (label: string): string => `YES, ${label} is saf
 
 type Approval = { readonly label: string; readonly conditions: readonly CheckedCondition[] };
 
-const maxApprovalWords = 50;
+/** Whether a result lets the gate open, but has a reason that the operator must see. */
+export const isDoubt = (condition: ConditionId, result: GateResult): boolean =>
+  (result.answer === 'note' || (result.answer === 'yes' && condition === 'latency')) && !result.isRoutine;
 
-/** Adds to a yes what was not checked or was ignored. It leaves the details of that to `-v` if they are too long. */
+/** Adds to a yes what was not checked or was ignored, and every doubt, however long that gets. */
 export function addGaps(answer: string, approvals: readonly Approval[]): string {
   const notes = approvals.flatMap(({ label, conditions }) =>
     conditions.flatMap(({ results }) => results.flatMap((one) => (one.answer === 'note' ? { ...one, label } : []))),
@@ -56,13 +57,23 @@ export function addGaps(answer: string, approvals: readonly Approval[]): string 
     `${answer} Not checked: ${[...subjects, 'firewall'].join(', ')}.`,
     ignored.size > 0 && `Ignored: ${[...ignored].join(', ')}.`,
   ].filter(isPresent);
-  const details = new Set(
-    notes
-      .filter(({ id, brief }) => id !== 'not-checked' || brief === 'changed files')
-      .map(({ label, reason }) => `${approvals.length > 1 ? `${label}: ${reason}` : capitalize(reason, [label])}.`),
+  return [...summary, ...listDoubts(approvals)].join(' ');
+}
+
+/** Returns one sentence for each set of members that have the same reasons. */
+function listDoubts(approvals: readonly Approval[]): readonly string[] {
+  const doubts = approvals.flatMap(({ label, conditions }) =>
+    conditions
+      .flatMap(({ id, results, ignored }) => [...ignored, ...results.filter((result) => isDoubt(id, result))])
+      .map(({ reason }) => ({ label, reason })),
   );
-  const full = [...summary, ...details].join(' ');
-  return full.split(' ').length <= maxApprovalWords ? full : [...summary, 'Add -v for details.'].join(' ');
+  const reasons = [...Map.groupBy(doubts, ({ reason }) => reason)].map(([reason, group]) => {
+    const labels = [...new Set(group.map(({ label }) => label))];
+    return { reason, heading: labels.length === approvals.length ? 'Note' : `Note on ${joinNames(labels)}` };
+  });
+  return [...Map.groupBy(reasons, ({ heading }) => heading)].map(
+    ([heading, group]) => `${heading}: ${group.map(({ reason }) => reason).join('; ')}.`,
+  );
 }
 
 export const suggestIgnoreFlag = (reasons: readonly IgnorableReason[]): string =>

@@ -25,3 +25,9 @@ export const markUnchecked = (reason: string, subject?: string): Caveat => ({
   reason,
   brief: subject,
 });
+
+/** Like `markUnchecked`, if nothing was seen. Without `subject`, there is nothing to check or another caveat covers it. */
+export const markGap = (reason: string, subject?: string): Caveat => ({
+  ...markUnchecked(reason, subject),
+  isRoutine: true,
+});

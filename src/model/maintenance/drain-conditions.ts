@@ -12,10 +12,11 @@ import type { Facts } from '../view/facts.ts';
 import { isVoter } from '../view/quorum.ts';
 import type { MemberView } from '../view/view.ts';
 import type { ProblemId } from './cluster-problems.ts';
-import { type ConditionRules, type DrainContext, markUnchecked } from './condition.ts';
+import { type ConditionRules, type DrainContext, markGap, markUnchecked } from './condition.ts';
 import { listGateProblems } from './gates.ts';
 import { checkPlannedReboot, nodeRules } from './node-conditions.ts';
 import { listHealthyVoters, quorumRules } from './quorum-conditions.ts';
+import { checkReportedRisks } from './reported-risks.ts';
 import { startRules } from './start-conditions.ts';
 import { isDownAlready } from './voter-problems.ts';
 
@@ -28,7 +29,7 @@ const clusterRules = {
       if (leader.id !== undefined && members.some(({ sample }) => sample.status))
         return routineProof('the cluster has a leader, and no alarm or operation blocks maintenance');
       const reason = 'the leader and the alarms are not checked';
-      return isVoter(member) ? pending('unproven', reason) : markUnchecked(reason, 'alarms');
+      return isVoter(member) ? pending('unproven', reason) : markGap(reason, 'alarms');
     },
   },
   lock: {
@@ -147,7 +148,7 @@ function listObjections(
   // A restart cannot harm a member that is down. If there is an obstacle, only faults in its files are added.
   const canRefuse = ({ isTransient }: Refusal) =>
     !isDownAlready(member) && (obstacle === undefined || (!isTransient && member.sample.host?.startFaults?.length));
-  return objections.map((result) =>
+  return [...objections, ...checkReportedRisks(member, id)].map((result) =>
     closesGate(result) && !canRefuse(result) ? markUnchecked(result.reason, 'next start') : result,
   );
 }

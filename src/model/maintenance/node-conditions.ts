@@ -7,7 +7,7 @@ import { describeShortfall, isOverdue } from '../view/nodes/node-return.ts';
 import { findOpenMaintenance, findPlannedReboot, listCordonedVoters } from '../view/nodes/reboots.ts';
 import type { MemberView } from '../view/view.ts';
 import { waitAndRetry } from './cluster-problems.ts';
-import { type ConditionRules, type DrainContext, markUnchecked } from './condition.ts';
+import { type ConditionRules, type DrainContext, markGap, markUnchecked } from './condition.ts';
 
 const { proof, routineProof, no, wait, unknown, pending } = gateResults;
 
@@ -24,7 +24,7 @@ export const nodeRules = {
 } as const satisfies Readonly<Record<string, ConditionRules>>;
 
 const notAllReady = 'not all other nodes are known to be ready';
-const noNodes = 'no node or API server was found in etcd';
+const noNodes = markGap('no node or API server was found in etcd');
 
 function proveReadiness({ facts: { controlPlane }, others }: DrainContext): GateResult {
   const isBack = ({ shortfall, access }: MemberView) => !shortfall && access !== 'down';
@@ -33,7 +33,7 @@ function proveReadiness({ facts: { controlPlane }, others }: DrainContext): Gate
   if (others.some(({ sample }) => sample.node)) return markUnchecked(notAllReady);
   if (others.every((other) => findApiServerLease(controlPlane?.components ?? [], other.sample) && isBack(other)))
     return routineProof('the API servers of the other voters are running');
-  return markUnchecked(controlPlane ? notAllReady : noNodes);
+  return controlPlane ? markUnchecked(notAllReady) : noNodes;
 }
 
 const findReboot = ({ facts, others }: DrainContext): MemberView | undefined =>
@@ -69,7 +69,7 @@ function proveCordons({ facts, others }: DrainContext): GateResult {
   }
   const [problem] = unread.flatMap(({ sample }) => sample.nodeProblem ?? []);
   if (problem === undefined && unread.length === others.length)
-    return markUnchecked(facts.controlPlane ? 'no node was found in etcd' : noNodes);
+    return facts.controlPlane ? markUnchecked('no node was found in etcd') : noNodes;
   const reason = `a cordon of ${joinLabelsWithCommas(unread)} would not be seen (${problem ?? 'no node was found'})`;
   return markUnchecked(reason, 'cordons');
 }
@@ -143,7 +143,7 @@ function proveApiServers(context: DrainContext): GateResult {
   if (running === 0)
     return members.some(({ sample }) => sample.node)
       ? markUnchecked('no running API server was found in etcd', subject)
-      : markUnchecked(noNodes);
+      : noNodes;
   const remaining = isOwnRunning === false ? running : running - 1;
   const atLeast = isOwnRunning === undefined ? 'at least ' : '';
   if (remaining > 0) return proof(`${atLeast}${plural(remaining, '# API server')} would remain`);

@@ -1,13 +1,13 @@
 import { formatSeconds, joinLabels, plural } from '../../util/format.ts';
 import { quoteShellArg } from '../../util/strings.ts';
 import { type GateResult, gateResults, type Refusal } from '../core/gate-result.ts';
-import { hasSlowScrape } from '../sample/access.ts';
+import { hasSlowScrape, hasUnverifiedPage } from '../sample/access.ts';
 import type { Facts } from '../view/facts.ts';
 import { explainOutOfReach, findLeader } from '../view/members/members.ts';
 import { formatSlowness } from '../view/members/slowness.ts';
 import { isUnjudged, isVoter, listUnqueriedVoters } from '../view/quorum.ts';
 import type { MemberView } from '../view/view.ts';
-import { type ConditionRules, type DrainContext, markUnchecked } from './condition.ts';
+import { type ConditionRules, type DrainContext, markGap, markUnchecked } from './condition.ts';
 import { findActiveLock } from './lock.ts';
 import { describeUnseenLinks, findLargestGroup, findUsualDistance, listPartitionedPairs } from './peer-links.ts';
 import {
@@ -45,7 +45,7 @@ export const quorumRules = {
     findObjections: (context) => [checkUptime(context)],
     prove: ({ facts, healthy }) =>
       healthy.filter((other) => !isRecentlyStarted(other)).length >= facts.quorum.needed
-        ? routineProof('enough other voters have been up for a minute')
+        ? (markUnverified(facts, healthy) ?? routineProof('enough other voters have been up for a minute'))
         : unproven('the uptime of the other voters is not checked'),
   },
   service: { findObjections: (context) => [checkReads(context), checkWriteEvidence(context)], prove: proveService },
@@ -78,27 +78,38 @@ const withoutSlowVoters = (context: DrainContext): DrainContext => ({
 
 function proveLatency({ facts, others, healthy }: DrainContext): GateResult {
   const unmeasured = others.filter(({ sample, access }) => access !== 'down' && sample.metrics === undefined);
-  if (unmeasured.length > 0)
-    return markUnchecked(`the disk latency of ${joinLabels(unmeasured)} is unknown (no metrics)`, 'disk latency');
-  if (healthy.length < facts.quorum.needed) return unproven('the latency of the other voters is not checked');
   const notes = healthy.flatMap((other) => {
     const { label, slowness } = other;
     if (slowness?.isTolerable) return `${label} is slow (${formatSlowness(slowness)})`;
     const seconds = findUsualDistance(other, facts);
     return seconds === undefined ? [] : `${label} is far away as usual (peer RTT ${formatSeconds(seconds)})`;
   });
-  if (notes.length === 0) return routineProof('the other voters are not slow');
-  return proof(`${notes.join(', ')}, with enough margin to the election timeout`);
+  const margin = notes.length === 0 ? undefined : `${notes.join(', ')}, with enough margin to the election timeout`;
+  if (unmeasured.length > 0) {
+    const reason = `the disk latency of ${joinLabels(unmeasured)} is unknown (no metrics)`;
+    return margin ? markUnchecked(`${margin}, but ${reason}`, 'disk latency') : markGap(reason, 'disk latency');
+  }
+  if (healthy.length < facts.quorum.needed) return unproven('the latency of the other voters is not checked');
+  return margin ? proof(margin) : (markUnverified(facts, healthy) ?? routineProof('the other voters are not slow'));
+}
+
+/** Such metrics can refuse a drain, but are no proof. All members get the same text, so that reports can merge them. */
+function markUnverified({ members }: Facts, healthy: readonly MemberView[]): GateResult | undefined {
+  const isUnverified = ({ sample }: MemberView) => hasUnverifiedPage(sample);
+  if (!healthy.some(isUnverified)) return undefined;
+  const names = joinLabels(members.filter(isUnverified));
+  return markUnchecked(`the metrics of ${names} are not verified (daemon without TLS)`);
 }
 
 /** A follower's reads prove its link to the leader. Only their metrics show the links between followers. */
 function proveLinks({ facts, member, healthy }: DrainContext): GateResult {
   const unseen = describeUnseenLinks(facts, member);
-  if (unseen !== undefined) return markUnchecked(unseen, 'peer links');
+  if (unseen !== undefined) return markGap(unseen, 'peer links');
   const linked = healthy.filter((other) => hasServedRead(other) && (member.role !== 'leader' || other.sample.metrics));
-  return findLargestGroup(linked, facts).length >= facts.quorum.needed
-    ? routineProof('enough other voters reach each other')
-    : markUnchecked('the links between the other voters are not checked');
+  if (findLargestGroup(linked, facts).length < facts.quorum.needed)
+    return markUnchecked('the links between the other voters are not checked');
+  const unverified = member.role === 'leader' ? markUnverified(facts, healthy) : undefined;
+  return unverified ?? routineProof('enough other voters reach each other');
 }
 
 const hasServedRead = ({ reads }: MemberView): boolean => reads === 'served' || reads === 'heard';
@@ -109,7 +120,7 @@ function proveService({ facts, member, healthy }: DrainContext): GateResult {
     const unread = working.filter(({ indirect }) => indirect && !indirect.isFromApiServer);
     if (working.length - unread.length < facts.quorum.needed) {
       const heard = `${joinLabels(unread)} ${plural(unread, 'has', 'have')} taken part in raft after a recent write`;
-      return markUnchecked(`${heard}, but ${plural(unread, 'its', 'their')} reads and lag are not checked`, 'lag');
+      return markGap(`${heard}, but ${plural(unread, 'its', 'their')} reads and lag are not checked`, 'lag');
     }
     const read = working.every(({ reads }) => reads === 'served') ? 'served a read' : 'reached the leader';
     return proof(`${joinLabels(working)} ${plural(working, 'has', 'have')} just ${read} and stored a write`);
@@ -241,12 +252,12 @@ function refuseUnheard({ members }: Facts, unheard: readonly MemberView[]): Refu
   const [names, leader] = [joinLabels(unheard), findLeader(members)];
   if (
     !leader ||
-    leader.sample.metrics ||
+    (leader.sample.metrics && !hasUnverifiedPage(leader.sample)) ||
     unheard.every(({ indirect, role }) => indirect?.isFromApiServer || role === 'leader')
   )
     return pending('leader-link', `${names} ${plural(unheard, 'has', 'have')} not been seen to store a write yet`);
   const reason = `${explainOutOfReach(unheard)}, and only the leader ${leader.label} sees whether ${plural(unheard, 'it stores', 'they store')} writes`;
-  const remedy = `run this command on ${leader.label}, or run etcdoc serve on every host`;
+  const remedy = `run this command on ${leader.label}, or run etcdoc serve with TLS on every host and pass --daemon-cacert`;
   return { ...unknown('leader-link', reason, remedy), brief: `ask on the leader ${leader.label}` };
 }
 

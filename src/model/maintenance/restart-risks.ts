@@ -3,7 +3,7 @@ import { formatDuration, joinLabels, joinNames, plural } from '../../util/format
 import { formatDay } from '../../util/time.ts';
 import { describeFault } from '../commands/fault-advice.ts';
 import { type Caveat, gateResults, type Refusal } from '../core/gate-result.ts';
-import { rotateCaAdvice, type Step } from '../core/step.ts';
+import { isPresent, rotateCaAdvice, type Step } from '../core/step.ts';
 import { timings } from '../core/timings.ts';
 import { seesLeader } from '../sample/access.ts';
 import {
@@ -14,6 +14,7 @@ import {
 } from '../sample/certificate-faults.ts';
 import type { CaFile, HostSample, VolatileData } from '../sample/host-sample.ts';
 import type { StartFault } from '../sample/local-node.ts';
+import type { MemberSample } from '../sample/sample.ts';
 import type { Facts } from '../view/facts.ts';
 import { isVoter } from '../view/quorum.ts';
 import type { MemberView } from '../view/view.ts';
@@ -23,18 +24,33 @@ const { note, no, unknown } = gateResults;
 /** A problem that is harmless while a member runs, but takes effect at its next restart. */
 type Objection = (Caveat | Refusal) & { readonly remedy: Step };
 
+type Member = Pick<MemberView, 'sample'>;
+
 /** The rules by the condition of the drain gate that they belong to, worst first. */
 export const restartRules = {
-  storage: checkStorage,
-  files: (member) => checkNextStart(member, (effect) => effect !== 'supervisor'),
-  unit: (member) => checkNextStart(member, (effect) => effect === 'supervisor'),
+  storage: (member, { members }) => checkStorage(member, members.length > 1),
+  files: (member: Member) => checkNextStart(member, (effect) => effect !== 'supervisor'),
+  unit: (member: Member) => checkNextStart(member, (effect) => effect === 'supervisor'),
   'peer-certificates': (member, facts) =>
-    [checkOwnCertificate, checkPeersCertificates, checkCaFiles].flatMap((rule) => rule(member, facts) ?? []),
+    [
+      checkOwnCertificate(member, facts),
+      checkPeersCertificates(member, facts),
+      checkCaFiles(member, facts.at, facts.quorum.voters > 1),
+    ].filter(isPresent),
 } as const satisfies Readonly<Record<string, (member: MemberView, facts: Facts) => readonly Objection[]>>;
 
 /** The checks and the gates share this list. Each reason is a clause about the member: "its data is on ...". */
 export const listRestartRisks = (member: MemberView, facts: Facts): readonly Objection[] =>
   Object.values(restartRules).flatMap((rule) => rule(member, facts));
+
+/** The results of the rules that need only the sample of the member's host, by condition. */
+export const listHostObjections = (sample: MemberSample, at: number) => ({
+  storage: checkStorage({ sample }, true),
+  'volatile-storage': checkVolatileStorage({ sample }, true),
+  files: restartRules.files({ sample }),
+  unit: restartRules.unit({ sample }),
+  'peer-certificates': [checkCaFiles({ sample }, at, true)].filter(isPresent),
+});
 
 const toObjection = (answer: StartFault['answer'], id: string, reason: string, remedy: string): Objection => ({
   ...{ note, no, unknown }[answer](id, reason, remedy),
@@ -70,7 +86,7 @@ const startEffects: Readonly<Record<StartFault['effect'], string>> = {
 };
 
 /** The faults that `findStartFaults` and the supervisor's state show on the member's host. */
-function checkNextStart(member: MemberView, isWanted: (effect: StartFault['effect']) => boolean): readonly Objection[] {
+function checkNextStart(member: Member, isWanted: (effect: StartFault['effect']) => boolean): readonly Objection[] {
   const faults = listStartFaults(member).filter(({ effect }) => isWanted(effect));
   return faults.map(describeFault).map(({ effect, answer, isSilent, text, brief, remedy }) => {
     const objection = toObjection(
@@ -88,7 +104,7 @@ function checkNextStart(member: MemberView, isWanted: (effect: StartFault['effec
   });
 }
 
-function listStartFaults({ sample: { host } }: MemberView): readonly StartFault[] {
+function listStartFaults({ sample: { host } }: Member): readonly StartFault[] {
   const faults = host?.startFaults ?? [];
   if (host?.startFiles?.closedData === undefined) return faults;
   const { needsAcl, ...names } = host.startFiles.closedData;
@@ -120,32 +136,31 @@ const volatileStorageTexts: Readonly<Partial<Record<Storage, string>>> = {
   'root-overlay': 'is on the root overlay, not on a volume',
 };
 
-const listVolatileFiles = ({ sample }: MemberView) => sample.host?.startFiles?.volatileFiles ?? [];
+const listVolatileFiles = ({ sample }: Member) => sample.host?.startFiles?.volatileFiles ?? [];
 
-function checkStorage(member: MemberView, facts: Facts): readonly Objection[] {
+function checkStorage(member: Member, hasPeers: boolean): readonly Objection[] {
   return listVolatileFiles(member).flatMap(({ storage, path }) => {
     const risk = storageRisks[storage];
     if (risk === undefined) return [];
     const evidence = `etcd has its files open in ${path}`;
     const warning = { check: 'restart-risk', effect: risk.effect, evidence, losesData: true } as const;
-    return { ...no(storage, risk.text, adviseMove(storage, facts)), warning };
+    return { ...no(storage, risk.text, adviseMove(storage, hasPeers)), warning };
   });
 }
 
 /** Only the drain gate has this rule, because such storage can be deliberate and an upgrade needs no reboot. */
-export function checkVolatileStorage(member: MemberView, facts: Facts): readonly Refusal[] {
+export function checkVolatileStorage(member: Member, hasPeers: boolean): readonly Refusal[] {
   return listVolatileFiles(member).flatMap(({ storage, path, isWal }) => {
     const text = volatileStorageTexts[storage];
     if (text === undefined) return [];
-    return no(storage, `its ${isWal ? 'WAL' : 'data'} (${path}) ${text}`, adviseMove(storage, facts, isWal));
+    return no(storage, `its ${isWal ? 'WAL' : 'data'} (${path}) ${text}`, adviseMove(storage, hasPeers, isWal));
   });
 }
 
-function adviseMove(storage: Storage, { members }: Facts, isWal = false): string {
-  const rebuild =
-    members.length > 1
-      ? 'replace the member with one on a persistent volume, while all others are healthy (etcdoc rescue member)'
-      : 'restore that new snapshot to a persistent volume; later writes are lost';
+function adviseMove(storage: Storage, hasPeers: boolean, isWal = false): string {
+  const rebuild = hasPeers
+    ? 'replace the member with one on a persistent volume, while all others are healthy (etcdoc rescue member)'
+    : 'restore that new snapshot to a persistent volume; later writes are lost';
   const fix =
     storage === 'deleted' || storage === 'empty-dir'
       ? rebuild
@@ -157,7 +172,7 @@ function adviseMove(storage: Storage, { members }: Facts, isWal = false): string
 const renewingIssuers = /^CN=etcd-peer(-ca@\d+|s-ca-\w+)$/;
 
 /** A member that is already partitioned loses nothing by a restart, which can even fix it. */
-const allowIfPartitioned = ({ sample }: MemberView, answer: StartFault['answer']) =>
+const allowIfPartitioned = ({ sample }: Member, answer: StartFault['answer']) =>
   seesLeader(sample) === false ? 'note' : answer;
 
 /** A drain approval is valid for as long as the lock lasts, so the certificates must outlast the lock. */
@@ -209,12 +224,12 @@ function checkPeersCertificates(member: MemberView, facts: Facts): Objection | u
   );
 }
 
-const listCaFiles = ({ sample }: MemberView) => sample.host?.startFiles?.caFiles ?? [];
+const listCaFiles = ({ sample }: Member) => sample.host?.startFiles?.caFiles ?? [];
 const isPeerCa = ({ flag }: CaFile) => flag === 'peer-trusted-ca-file';
 
-function checkCaFiles(member: MemberView, { at, quorum }: Facts): Objection | undefined {
+function checkCaFiles(member: Member, at: number, hasPeers: boolean): Objection | undefined {
   const files = listCaFiles(member);
-  const hasTlsPeers = quorum.voters > 1 && member.sample.peerUrls[0]?.startsWith('https:');
+  const hasTlsPeers = hasPeers && member.sample.peerUrls[0]?.startsWith('https:');
   const peerCa = hasTlsPeers ? files.find(isPeerCa) : undefined;
   const check = 'restart-risk';
   if (peerCa !== undefined && peerCa.notAfter < at) {
@@ -231,7 +246,7 @@ function checkCaFiles(member: MemberView, { at, quorum }: Facts): Objection | un
   return { ...describeCaChange(member, changed, peerCa), warning: { check, effect, evidence } };
 }
 
-function describeCaChange(member: MemberView, { path }: CaFile, peerCa: CaFile | undefined): Objection {
+function describeCaChange(member: Member, { path }: CaFile, peerCa: CaFile | undefined): Objection {
   const text = 'its CA file changed after etcd started';
   // RKE2 restarts etcd when it writes the file itself, so this is probably a manual edit.
   if (/\/server\/tls\/etcd\/(peer|server)-ca\.crt$/.test(path))

@@ -3,7 +3,7 @@ import { type Caveat, type GateResult, gateResults, type Refusal } from '../core
 import { isPresent } from '../core/step.ts';
 import type { Facts } from '../view/facts.ts';
 import type { MemberView } from '../view/view.ts';
-import { type ConditionRules, type DrainContext, markUnchecked } from './condition.ts';
+import { type ConditionRules, type DrainContext, markGap, markUnchecked } from './condition.ts';
 import { checkVolatileStorage, explainUnreadLaunch, restartRules } from './restart-risks.ts';
 
 const { proof, routineProof, pending } = gateResults;
@@ -17,7 +17,7 @@ export const startRules = {
     prove: ({ member }) => proveStorage(member, 'its data survives a restart of etcd'),
   },
   'volatile-storage': {
-    findObjections: ({ facts, member }) => checkVolatileStorage(member, facts),
+    findObjections: ({ facts, member }) => checkVolatileStorage(member, facts.members.length > 1),
     prove: ({ member }) => proveStorage(member, 'its data is not in memory or on a root overlay'),
   },
   files: {
@@ -38,7 +38,7 @@ export const startRules = {
   },
   boot: {
     findObjections: () => [],
-    prove: ({ member }) => describeUnseen(member, 'the firewall and the rest of the boot are not checked'),
+    prove: ({ member }) => describeUnseen(member, markGap('the firewall and the rest of the boot are not checked')),
   },
 } as const satisfies Readonly<Record<string, ConditionRules>>;
 
@@ -60,18 +60,20 @@ const isHostSeen = ({ sample: { host } }: MemberView): boolean =>
 
 /** From another host, one caveat covers everything that only the member's own host shows. */
 const describeOtherHost = ({ label }: MemberView): Caveat => ({
-  ...markUnchecked(`its next start is not checked (ask on ${label})`, subject),
+  ...markGap(`its next start is not checked (ask on ${label})`, subject),
   listed: `not checked; run this command on ${label}`,
 });
 
-const describeUnseen = (member: MemberView, reasonOnHost: string): Caveat =>
-  isHostSeen(member) ? markUnchecked(reasonOnHost) : describeOtherHost(member);
+const describeUnseen = (member: MemberView, onHost: Caveat): Caveat =>
+  isHostSeen(member) ? onHost : describeOtherHost(member);
 
 const proveStorage = (member: MemberView, reason: string): GateResult =>
-  member.sample.host?.startFiles ? routineProof(reason) : describeUnseen(member, 'its storage is not checked');
+  member.sample.host?.startFiles
+    ? routineProof(reason)
+    : describeUnseen(member, markUnchecked('its storage is not checked'));
 
 /** An edit that no rule objects to is no reason to refuse, but only a start can verify it. */
-function listChanges({ sample: { host } }: MemberView): readonly Caveat[] {
+export function listChanges({ sample: { host } }: Pick<MemberView, 'sample'>): readonly Caveat[] {
   const { differences = [], uncompared } = host?.nextStart?.drift ?? {};
   const { changedFiles = uncompared ? [uncompared] : [], strayManifests = [] } = host?.inspection ?? {};
   const settings = differences.flatMap(({ name, configured = 'unset', file, overriddenBy }) =>
@@ -106,9 +108,12 @@ function proveFiles({ member }: DrainContext): GateResult {
 }
 
 function proveUnit({ member }: DrainContext): GateResult {
-  const { name, startsAtBoot } = member.sample.host?.inspection?.unit ?? {};
+  const { host } = member.sample;
+  const { name, startsAtBoot } = host?.inspection?.unit ?? {};
   if (startsAtBoot) return proof(`${name} starts at boot`);
-  if (name === undefined) return describeUnseen(member, 'no systemd unit is checked');
+  // The caveat of `proveFiles` covers a start that was not read at all.
+  const mark = host && explainUnreadLaunch(host) === undefined ? markUnchecked : markGap;
+  if (name === undefined) return describeUnseen(member, mark('no systemd unit is checked'));
   const why = startsAtBoot === undefined ? 'systemctl did not respond' : 'systemd does not run it';
   return markUnchecked(`${name} is not checked, because ${why}`, name);
 }

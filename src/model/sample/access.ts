@@ -203,3 +203,6 @@ export const hasSlowScrape = ({ metrics, metricsError }: MemberSample): boolean 
 /** The number changes when the member, by default the local one, has possibly restarted. */
 export const countRestarts = ({ localEtcd }: ClusterSample, memberId = localEtcd?.memberId ?? ''): number =>
   localEtcd?.restarts[memberId] ?? 0;
+
+/** A page that anybody can have written is no witness for another member, and proves nothing to a gate. */
+export const hasUnverifiedPage = ({ metrics }: MemberSample): boolean => metrics?.relay?.isUnverified === true;

@@ -54,11 +54,27 @@ export type HostSample = HostStats & {
   readonly startFaults?: readonly StartFault[] | undefined;
   readonly inspection?: StartInspection | undefined;
   readonly isStartPending?: boolean | undefined;
+  /** Replaces the fields on the next start if they are unverified, or if the daemon has just stopped responding. */
+  readonly reportedRisks?: readonly ReportedRisk[] | undefined;
   /** Read only while the member does not respond. */
   readonly etcdProcess?: EtcdProcess | undefined;
   /** The URL of the daemon that relayed this data. Samples repeat it until the daemon has newer data. */
   readonly from?: string | undefined;
 };
+
+/** The first five are the conditions of the drain gate that would refuse. A `caveat` would only be named in a yes. */
+export const reportedRisks = [
+  'storage',
+  'volatile-storage',
+  'files',
+  'unit',
+  'peer-certificates',
+  'force-new-cluster',
+  'caveat',
+  'pending',
+] as const;
+
+export type ReportedRisk = (typeof reportedRisks)[number];
 
 /** `stopped` is state T. `disk-wait` means that a thread is in state D. */
 export const processStates = ['running', 'stopped', 'disk-wait', 'exited'] as const;

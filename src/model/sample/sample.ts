@@ -232,6 +232,8 @@ export type MemberSample = {
   readonly peerTls?: PeerTlsSample | undefined;
   /** Set if the member is local, or if a daemon on its host relays the data. */
   readonly host?: HostSample | undefined;
+  /** The first request for the daemon on the member's host has not ended yet. */
+  readonly isDaemonPending?: boolean | undefined;
   /** The last known state, which is kept while the member is down. */
   readonly node?: MemberNode | undefined;
   /** Why the node is unknown, although etcd stores or might store nodes. */

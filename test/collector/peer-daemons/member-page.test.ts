@@ -51,13 +51,13 @@ describe('the page', () => {
     ]);
   });
 
-  test('gives a reader without TLS only its measurements', () => {
+  test('gives a reader without TLS only its measurements and the kinds of its risks', () => {
     const stats = { upSeconds: 5, busySeconds: 1, diskBytes: 9 };
     const startFiles = { volatileFiles: [{ storage: 'deleted', path: '/invented' }] } as const;
     const host = { ...stats, startFiles, etcdProcess: { pid: 1, state: 'stopped' } } as const;
     const page = renderPage([makeDaemonSample(0, { host })]);
     const read = (isVerified: boolean) => readMemberPage(page, { ...expected, isVerified }).samples[0]?.member;
-    expect([read(true)?.host, read(false)?.host]).toEqual([host, stats]);
+    expect([read(true)?.host, read(false)?.host]).toEqual([host, { ...stats, reportedRisks: ['storage'] }]);
     const sum = (isVerified: boolean, family: string) =>
       sumSeries(read(isVerified)?.metrics?.set ?? expect.fail(), family);
     expect([sum(true, 'etcd_disk_defrag_inflight'), sum(false, 'etcd_disk_defrag_inflight')]).toEqual([0, undefined]);

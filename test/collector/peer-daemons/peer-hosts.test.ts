@@ -28,6 +28,7 @@ function createPeerDaemon() {
   });
   return {
     state,
+    add,
     samples: (change: Partial<MemberSample>) => {
       vi.advanceTimersByTime(15_000);
       page.update(makeDaemonSample(performance.now() - 5, change), memberId);
@@ -68,4 +69,31 @@ test('skips local, unresponsive and loopback members, and a hung daemon does not
   expect(state.asked).toBe(0);
   state.hangs = true;
   expect([await hostOf(), await hostOf(), state.asked]).toEqual([undefined, undefined, 1]);
+});
+
+test('a member is marked until the first request for its daemon has ended', async () => {
+  const { add, state } = createPeerDaemon();
+  state.hangs = true;
+  const sample = makeDaemonSample(0, { status });
+  expect((await add(sample)).members[0]?.isDaemonPending).toBe(true);
+  const { add: addWithoutPage } = createPeerDaemon();
+  await expect.poll(async () => (await addWithoutPage(sample)).members[0]).toBe(sample.members[0]);
+});
+
+test('a reported risk outlasts failed requests for two minutes, but not a page without it', async () => {
+  const { samples, hostOf } = createPeerDaemon();
+  const startFiles = { volatileFiles: [{ storage: 'deleted', path: '/data' }] } as const;
+  const risky = { host: { ...makeHostSample(0), startFiles } };
+  samples(risky);
+  expect((await hostOf())?.reportedRisks).toEqual(['storage']);
+  // The daemon's page is stale after 45 s.
+  vi.advanceTimersByTime(110_000);
+  expect(await hostOf()).toEqual({ upSeconds: risky.host.upSeconds, from: url, reportedRisks: ['storage'] });
+  vi.advanceTimersByTime(20_000);
+  expect(await hostOf()).toBeUndefined();
+  samples(risky);
+  expect((await hostOf())?.reportedRisks).toEqual(['storage']);
+  samples({ host: makeHostSample(15) });
+  await hostOf();
+  expect(await hostOf()).toEqual({ ...makeHostSample(15), from: url });
 });

@@ -184,6 +184,7 @@ const sample: EveryField<ClusterSample> = {
         chainNames: ['cp-1'],
         trustedNames: ['etcd-ca'],
       },
+      isDaemonPending: true,
       host: {
         ...(Object.fromEntries(
           [...hostCounters, ...hostGauges].map((name, at) => [name, at + 0.5]),
@@ -191,6 +192,7 @@ const sample: EveryField<ClusterSample> = {
         upSeconds: 86_400.25,
         startFaults: [startFault],
         isStartPending: true,
+        reportedRisks: ['storage'],
         inspection: {
           launchFile: '/etc/kubernetes/manifests/etcd.yaml',
           isComplete: true,

@@ -74,6 +74,20 @@ describe('members with private client ports', () => {
     expect(askGate(view, 'c').answer).toBe('yes');
   });
 
+  test.each([
+    [false, 'yes'],
+    [true, 'unknown'],
+  ])("the page of the leader's daemon (unverified: %s) gives a follower the answer %s", (isUnverified, answer) => {
+    const onLeader = watchPrivateLayout(defaultLayout, 70);
+    const addPage = (sample: ClusterSample, seconds: number): ClusterSample => {
+      const page = onLeader.find((poll) => poll.seconds === seconds)?.view.members[0]?.sample.metrics ?? expect.fail();
+      const metrics = { ...page, relay: { from: page.from, everySeconds: 2, isUnverified } };
+      return { ...sample, members: sample.members.map((one) => (one.name === 'a' ? { ...one, metrics } : one)) };
+    };
+    const { view } = watchPrivateLayout({ ...defaultLayout, local: 'b' }, 70, addPage).at(-1) ?? {};
+    expect(askGate(view, 'b').answer).toBe(answer);
+  });
+
   /** The API server on c has no Node object. It last renews at `lastSeconds`, and has no lease if that is undefined. */
   const addApiServers = (lastSeconds: number | undefined) => (sample: ClusterSample, seconds: number) => {
     const leases = [...(lastSeconds === undefined ? 'ab' : 'abc')].map((host) => {

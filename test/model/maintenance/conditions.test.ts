@@ -147,9 +147,9 @@ test.each<[IgnorableReason, Edit[], Cluster]>([
   // Reports get a copy with shortened names.
   const copy = [JSON.parse(JSON.stringify(drain))];
   expect(formatDrainAnswers(copy, false, true)).toContain(`ignored (${reason}): `);
-  const words = formatDrainAnswers(copy, false).trim().split(/\s+/);
-  expect(words.join(' ')).toContain(`Ignored: ${reason}.`);
-  expect(words.length).toBeLessThanOrEqual(50);
+  const short = formatDrainAnswers(copy, false).replaceAll(/\s+/g, ' ');
+  expect(short).toContain(`Ignored: ${reason}.`);
+  expect(short).toContain(drain.conditions.flatMap(({ ignored }) => ignored)[0]?.reason);
 });
 
 test.each<[IgnorableReason, string]>([
@@ -198,6 +198,7 @@ test.each<[string, Edit[], Cluster]>([
 
 test.each<[string, Edit]>([
   ['the next start', editHost({ inspection: undefined, isStartPending: true })],
+  ['a daemon', editMembers('c', () => ({ host: undefined, isDaemonPending: true }))],
   ['a node', editMembers('b', () => ({ node: undefined, nodeProblem: 'not read yet', nodePending: true }))],
 ])('--ignore does not cover the pending check of %s', (_, edit) => {
   expect(askAboutC([edit]).ignorable).toEqual([]);
@@ -242,6 +243,38 @@ test.each([
 ])('files that %s are not proven', (_, changes) => {
   expect(listProven([])).toContain('files');
   expect(listProven([editHost({ inspection: { ...inspection, ...changes } })])).not.toContain('files');
+});
+
+const unverifiedPage = editMembers('b', ({ metrics }) => ({
+  metrics: metrics && { ...metrics, relay: { from: 'http://b:2381/metrics', everySeconds: 4, isUnverified: true } },
+}));
+
+/** Each edit leaves the gate open, and a short yes must have these words. */
+const doubts: readonly (readonly [Edit, string])[] = [
+  [editHost({ inspection: { ...inspection, launchFile: undefined } }), 'no unit or manifest'],
+  [editHost({ startFiles: undefined }), 'its storage is not checked'],
+  [editHost({ startFaults: [{ ...startFault, effect: 'supervisor', answer: 'note' }] }), '/pki/a.key'],
+  [editMembers('b', () => ({ peerTls: undefined })), 'peer certificates of b'],
+  [editMembers('b', () => ({ node: undefined })), 'a cordon of b would not be seen'],
+  [withApiServers({ c: 0 }), 'it runs the only API server'],
+  [unverifiedPage, 'the metrics of b are not verified'],
+];
+
+test('a short yes names every doubt, however many there are', () => {
+  const check = (selected: typeof doubts, isSlow: boolean) => {
+    const cluster = isSlow ? { a: (seconds: number) => ({ page: makeSlowPage(seconds, 0.032, 0.032) }) } : {};
+    const drain = askAboutC(
+      selected.map(([edit]) => edit),
+      cluster,
+    );
+    const text = formatDrainAnswers([drain], false).replaceAll(/\s+/g, ' ');
+    for (const words of ['c: YES', ...selected.map(([, words]) => words)]) expect(text).toContain(words);
+    expect(text.includes('a is slow')).toBe(isSlow);
+  };
+  fc.assert(fc.property(fc.subarray([...doubts]), fc.boolean(), check), {
+    examples: [[[...doubts], true]],
+    numRuns: 15,
+  });
 });
 
 test.each([false, true])('a yes for all members never says NOT YET (verbose: %s)', (isVerbose) => {

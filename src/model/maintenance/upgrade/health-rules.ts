@@ -4,7 +4,8 @@ import { isPresent } from '../../core/step.ts';
 import type { ProblemId } from '../cluster-problems.ts';
 import { describeForcedStart, isForcedStartCertain } from '../forced-start.ts';
 import { listGateProblems } from '../gates.ts';
-import { listRestartRisks } from '../restart-risks.ts';
+import { checkReportedRisks } from '../reported-risks.ts';
+import { listRestartRisks, restartRules } from '../restart-risks.ts';
 import { checkPendingCertificates, checkPendingFiles } from '../start-conditions.ts';
 import type { UpgradeContext, UpgradeRule } from './context.ts';
 
@@ -58,6 +59,11 @@ function checkRestartRisks({ facts }: UpgradeContext) {
         reason: `restarting ${member.label} is a risk: ${risk.reason}`,
       })),
   );
+  const reported = facts.members.map((member) =>
+    Object.keys(restartRules)
+      .flatMap((condition) => checkReportedRisks(member, condition))
+      .find(closesGate),
+  );
   const pending = checkPendingFiles(facts.members) ?? checkPendingCertificates(facts);
-  return [...risks, pending].filter(isPresent).map((refusal) => ({ ...refusal, id: 'restart-risk' }));
+  return [...risks, ...reported, pending].filter(isPresent).map((refusal) => ({ ...refusal, id: 'restart-risk' }));
 }

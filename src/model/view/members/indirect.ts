@@ -5,7 +5,7 @@ import type { Moment } from '../../history/moment.ts';
 import { getPageSpan, getPageSpanBetween, type PageSpan, sumIncrease } from '../../history/page-span.ts';
 import { getPast } from '../../history/past/past.ts';
 import { walClockErrorMs } from '../../history/past/wal-clock.ts';
-import { hasPrivatePort, seesLeader } from '../../sample/access.ts';
+import { hasPrivatePort, hasUnverifiedPage, seesLeader } from '../../sample/access.ts';
 import { peerBytesFamilies } from '../../sample/peer-link-state.ts';
 import { claimsLeadership, findLeaderSample } from '../../sample/raft-status.ts';
 import type { MemberSample } from '../../sample/sample.ts';
@@ -99,7 +99,8 @@ type Traffic = { readonly heardMono?: number | undefined; readonly storedMono?: 
 function readTraffic(moment: Moment, id: string, isObserver: (member: MemberSample) => boolean): Traffic {
   let traffic: Traffic = {};
   let committedMono: number | undefined;
-  for (const { span, fromMono } of listSpans(moment, (member) => member.id !== id && isObserver(member))) {
+  const isWitness = (member: MemberSample) => member.id !== id && !hasUnverifiedPage(member) && isObserver(member);
+  for (const { span, fromMono } of listSpans(moment, isWitness)) {
     const isIntact = !hasLostMessages(span, id);
     traffic = isIntact && isResponding(span, id) ? { heardMono: fromMono, storedMono: committedMono } : {};
     if (!isIntact) committedMono = undefined;
