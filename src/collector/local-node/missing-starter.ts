@@ -6,7 +6,7 @@ import { parsePodContainers } from '../discovery/containers.ts';
 import { existsOnHost, type HostFiles } from '../discovery/host-files.ts';
 import { isKubeadmMember, type NextStart } from '../discovery/next-start.ts';
 import { findProcesses } from '../discovery/processes.ts';
-import { canSeeUnits, isUnitMasked, readUnit } from '../discovery/systemd/read-unit.ts';
+import { canSeeUnits, hasInstallLink, isUnitMasked, readUnit } from '../discovery/systemd/read-unit.ts';
 import { readHostYaml } from '../discovery/yaml-values.ts';
 import { canJudgePath, type StartContext } from './start-context.ts';
 import { isUnknownToSystemd, type ShownUnit, startsAtBoot } from './supervisor.ts';
@@ -60,14 +60,19 @@ function findMissingUnit({ host, visibility }: Place, { unit, isEtcd, shown }: S
   if (isReportedBySystemd || !canSeeUnits(host, visibility)) return undefined;
   if (isUnitMasked(host, name)) return { kind: 'unit-masked', unit, state: 'masked' };
   const removed = { kind: 'unit-removed', unit } as const;
-  if (shown.FragmentPath) return existsOnHost(host, shown.FragmentPath) ? undefined : removed;
+  if (shown.FragmentPath) {
+    if (!existsOnHost(host, shown.FragmentPath)) return removed;
+    // The unit has another name if `name` is an alias.
+    const isLinked = [name, basename(shown.FragmentPath)].some((link) => hasInstallLink(host, link));
+    const needsLink = shown.UnitFileState === 'enabled' && !shown.TriggeredBy;
+    return needsLink && !isLinked ? { kind: 'unit-not-enabled', unit, state: '' } : undefined;
+  }
   if (shown.LoadState === 'loaded' || readUnit(host, name) !== undefined) return undefined;
   // K3s, k0s and the kubelet also run without systemd, or under another name, but then their process runs.
   const program = unit.replace(/-server$/, '');
   const canOutliveUnit = program === 'rke2' || (program === 'kubelet' && isUnknownToSystemd(shown));
   const isOrphaned = canOutliveUnit && findProcesses(host, program).length === 0;
-  const wasEnabled = host.hasEntry('/etc/systemd/system/multi-user.target.wants', name);
   // A unit that systemd does not know, but that has the process, belongs to a system container.
   const isOwn = isEtcd && !isUnknownToSystemd(shown);
-  return isOwn || wasEnabled || isOrphaned ? removed : undefined;
+  return isOwn || isOrphaned || hasInstallLink(host, name) ? removed : undefined;
 }

@@ -57,7 +57,8 @@ const toUnitFile = (name: string, text = '[Service]\n'): Files => ({ [`etc/syste
 const kubelet = { 'proc/8/comm': 'kubelet\n', 'proc/8/cmdline': '/snap/bin/kubelet\0' };
 
 test.each<[string, string, Files, ShownUnit['shown'], string | undefined]>([
-  ['etcd', 'is intact', toUnitFile('etcd'), loaded, undefined],
+  ['etcd', 'is intact', { ...toUnitFile('etcd'), ...toUnitFile('default.target.wants/etcd') }, loaded, undefined],
+  ['etcd', 'has lost its link without a reload', toUnitFile('etcd'), loaded, 'unit-not-enabled'],
   ['etcd', 'was removed without a reload', {}, loaded, 'unit-removed'],
   ['etcd', 'was removed, without systemctl', {}, {}, 'unit-removed'],
   ['etcd', 'belongs to another systemd', {}, unknown, undefined],

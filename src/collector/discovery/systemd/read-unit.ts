@@ -41,6 +41,14 @@ export type VariableSource = {
 export const canSeeUnits = (host: HostFiles, visibility: Visibility): boolean =>
   ['/etc', '/usr/lib', '/usr/local/lib'].every((root) => canSeePath(visibility, host.path(`${root}/systemd/system`)));
 
+/** Whether the unit has a link such as `systemctl enable` creates. The link can be dangling. */
+export const hasInstallLink = (host: HostFiles, name: string): boolean =>
+  unitDirs.some((root) =>
+    host
+      .list(root)
+      .some((entry) => /\.(?:wants|requires|upholds)$/.test(entry) && host.hasEntry(`${root}/${entry}`, name)),
+  );
+
 /** Whether systemd refuses to start the unit. */
 export function isUnitMasked(host: HostFiles, name: string): boolean {
   const [path] = listUnitPaths(host, name);
