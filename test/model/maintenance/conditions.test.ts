@@ -271,7 +271,7 @@ test('a short yes names every doubt, however many there are', () => {
     for (const words of ['c: YES', ...selected.map(([, words]) => words)]) expect(text).toContain(words);
     expect(text.includes('a is slow')).toBe(isSlow);
   };
-  fc.assert(fc.property(fc.subarray([...doubts]), fc.boolean(), check), {
+  return fc.assert(fc.property(fc.subarray([...doubts]), fc.boolean(), check), {
     examples: [[[...doubts], true]],
     numRuns: 15,
   });

@@ -62,7 +62,7 @@ test('without TLS, the claims of a daemon withhold the same approvals, and have 
     expect(unverified.findings).toEqual(findings);
     expect(JSON.stringify([drains, unverified.members[2]?.sample.host])).not.toContain(marker);
   };
-  fc.assert(fc.property(anyClaims, fc.subarray([...ignorableReasons]), check), { numRuns: 40 });
+  return fc.assert(fc.property(anyClaims, fc.subarray([...ignorableReasons]), check), { numRuns: 40 });
 });
 
 test('the gate and the screen say where to ask', () => {
