@@ -2,7 +2,8 @@ import type { PollerOptions } from '../collector/poll/poller.ts';
 import type { Connection } from '../collector/transport/connection.ts';
 import type { ClusterSample, Source } from '../model/sample/sample.ts';
 import { runDeferredReads } from '../system/guarded-fs/deferred-fs.ts';
-import { toUsageError, withUsageErrors } from '../text/errors.ts';
+import { withUsageErrors } from '../text/errors.ts';
+import { toRecordingError } from './read-recording.ts';
 
 /** A source and its controls. Controls that do not apply to the source do nothing. */
 export type Feed = {
@@ -99,6 +100,6 @@ async function* readWithUsageErrors(source: Source): AsyncGenerator<ClusterSampl
   try {
     yield* source;
   } catch (error) {
-    throw toUsageError(error, '--replay');
+    throw toRecordingError(error, '--replay');
   }
 }

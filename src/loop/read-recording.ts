@@ -1,5 +1,7 @@
 import type { ClusterSample } from '../model/sample/sample.ts';
 import { createGarbageCollection } from '../system/garbage-collection.ts';
+import { InputError } from '../system/input/input-error.ts';
+import { toUsageError } from '../text/errors.ts';
 import { runLoop, type Samples } from './loop.ts';
 
 /** Called with the time of the sample that is being read, in ms since the epoch. */
@@ -43,6 +45,10 @@ export async function readRecording(
   await runLoop(samples, { steps: [{ name: 'reading', run }], onError: rethrow, signal: stopping.signal });
   return { count, nextAt };
 }
+
+/** A file that is no recording is invalid usage. One that cannot be unpacked leaves the result unknown. */
+export const toRecordingError = (error: unknown, flag?: string): Error =>
+  error instanceof InputError ? error : toUsageError(error, flag);
 
 function rethrow(_step: string, error: unknown): never {
   throw error;

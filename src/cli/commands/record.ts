@@ -55,7 +55,7 @@ export function createReportCommand(): Command {
     exitCodes: [
       ['0', 'the report was written, whatever it says'],
       ['2', 'invalid usage, not a recording, or no sample in that period'],
-      ['3', 'the recording is truncated or lacks a file, or the report could not be written'],
+      ['3', 'a part of the recording was not read, or the report could not be written'],
     ],
   });
   return setRunner(command, async () => (await import('../run/recording/report.ts')).runReportCommand);

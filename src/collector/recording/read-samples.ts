@@ -2,6 +2,7 @@ import * as z from 'zod';
 import type { MetricSet, PageShape } from '../../model/sample/metric-set.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
 import type { InputFile } from '../../system/input/input-files.ts';
+import { errorMessage } from '../../text/errors.ts';
 import { memoizeOnce } from '../../util/collections.ts';
 import { plural } from '../../util/format.ts';
 import { tryParseJson } from '../../util/json.ts';
@@ -11,6 +12,7 @@ import {
   damagedLineAdvice,
   jsonArrayAdvice,
   NotRecordingError,
+  type OnRecordingGap,
   openRecordingFiles,
   otherFileAdvice,
   type RecordedLine,
@@ -24,29 +26,39 @@ import {
   readableFormats,
   recordingFormat,
 } from './recording-format.ts';
+import { createOrderCheck, type OrderCheck } from './sample-order.ts';
 import { createV1Migration } from './v1/migrate-sample.ts';
 
-/** Yields the samples of all files of a recording. Every sample after a missing file carries a notice. */
+/**
+ * Yields the samples of all files of a recording. Every sample after a missing file carries a notice. With `onGap`, an
+ * error after the first sample ends the recording there.
+ */
 export async function* readSamples(
   path: string,
   skip?: SkipLine,
   onGap?: OnRecordingGap,
 ): AsyncGenerator<ClusterSample, void> {
+  const checkOrder = createOrderCheck();
   let missing = 0;
-  for await (const { content, missingBefore } of openRecordingFiles(path)) {
-    missing += missingBefore;
-    const notice = describeMissingParts(missing);
-    if (missingBefore > 0) onGap?.(`${content.name}: ${describeMissingParts(missingBefore)} before it`);
-    for await (const sample of readFileSamples(content, skip, onGap))
-      yield missing === 0 ? sample : addNotice(sample, notice);
+  let hasSample = false;
+  try {
+    for await (const { content, missingBefore } of openRecordingFiles(path, onGap)) {
+      missing += missingBefore;
+      const notice = describeMissingParts(missing);
+      if (missingBefore > 0) onGap?.(`${content.name}: ${describeMissingParts(missingBefore)} before it`);
+      for await (const sample of readFileSamples(content, skip, onGap, checkOrder)) {
+        hasSample = true;
+        yield missing === 0 ? sample : addNotice(sample, notice);
+      }
+    }
+  } catch (error) {
+    if (onGap === undefined || !hasSample) throw error;
+    onGap(errorMessage(error));
   }
 }
 
 export const describeMissingParts = (count: number): string =>
   `${plural(count, '# file')} of the recording ${plural(count, 'is', 'are')} missing`;
-
-/** Called if samples are lost, with the name of the file and the reason. */
-export type OnRecordingGap = (text: string) => void;
 
 type SkipLine = (text: string) => boolean;
 
@@ -92,6 +104,7 @@ export async function* readFileSamples(
   content: InputFile,
   skip?: SkipLine,
   onGap?: OnRecordingGap,
+  checkOrder: OrderCheck = createOrderCheck(),
 ): AsyncGenerator<ClusterSample, void> {
   const { name, formats } = content;
   let parseLine: ((line: RecordedLine) => ClusterSample | undefined) | undefined;
@@ -101,13 +114,18 @@ export async function* readFileSamples(
     isTruncated = true;
     onGap?.(`${name}: the recording is truncated, so its end is unknown`);
   };
-  for await (const line of readRecordedLines(content, onTruncated, skip)) {
-    const sample = parseLine?.(line);
-    parseLine ??= createLineParser(name, parseHeader(name, line));
-    if (sample === undefined) continue;
+  try {
+    for await (const line of readRecordedLines(content, onTruncated, skip)) {
+      const sample = parseLine?.(line);
+      parseLine ??= createLineParser(name, parseHeader(name, line), checkOrder, onGap);
+      if (sample === undefined) continue;
+      if (pending !== undefined) yield pending;
+      if (formats.length > 0) pending = sample;
+      else yield sample;
+    }
+  } catch (error) {
     if (pending !== undefined) yield pending;
-    if (formats.length > 0) pending = sample;
-    else yield sample;
+    throw error;
   }
   if (parseLine === undefined) throw new NotRecordingError(`${name} is empty, not a recording`);
   if (pending !== undefined)
@@ -135,7 +153,12 @@ const linesBeforeCompiling = 50;
 const getCompiledSchema = memoizeOnce(() => z.compile(bodyLineSchema));
 
 /** Returns a stateful parser for the lines after a header. It returns undefined for headers and shapes. */
-function createLineParser(name: string, first: RecordingHeader): (line: RecordedLine) => ClusterSample | undefined {
+function createLineParser(
+  name: string,
+  first: RecordingHeader,
+  checkOrder: OrderCheck,
+  onGap: OnRecordingGap | undefined,
+): (line: RecordedLine) => ClusterSample | undefined {
   let header = first;
   let count = 0;
   const shapes = new Map<number, PageShape>();
@@ -150,8 +173,8 @@ function createLineParser(name: string, first: RecordingHeader): (line: Recorded
   const read = (value: unknown): ClusterSample | undefined => {
     const nextHeader = 'etcdoc' in Object(value) ? headerLineSchema.safeParse(value).data : undefined;
     if (nextHeader) {
-      if (nextHeader.run === header.run && (nextHeader.part ?? 0) < (header.part ?? 0))
-        throw new Error('an older part of the recording follows a newer one: concatenate FILE.1, FILE.2, ..., FILE');
+      const missing = countMissingParts(header, nextHeader);
+      if (missing > 0) onGap?.(`${name}: ${describeMissingParts(missing)}`);
       header = nextHeader;
       shapes.clear();
       return undefined;
@@ -167,7 +190,9 @@ function createLineParser(name: string, first: RecordingHeader): (line: Recorded
     }
     if (isInSeconds(body.sample.at, header))
       throw new Error('sample.at is in seconds, not milliseconds: use the unmodified recording');
-    return fromRecordedSample(body.sample, toMetricSet);
+    const sample = fromRecordedSample(body.sample, toMetricSet);
+    checkOrder(sample, header.run ?? header.startedAt);
+    return sample;
   };
   return ({ number, value }) => {
     try {
@@ -176,6 +201,14 @@ function createLineParser(name: string, first: RecordingHeader): (line: Recorded
       throw new Error(`${name} line ${number}: ${(error as Error).message}`);
     }
   };
+}
+
+/** Throws if the parts of one run are out of order. */
+function countMissingParts({ run, part = 0 }: RecordingHeader, next: RecordingHeader): number {
+  const step = next.run === run ? (next.part ?? 0) - part : 0;
+  if (step < 0)
+    throw new Error('an older part of the recording follows a newer one: concatenate FILE.1, FILE.2, ..., FILE');
+  return Math.max(0, step - 1);
 }
 
 /** Detects timestamps that another program converted to seconds. No real clock jumps back that far. */

@@ -1,16 +1,21 @@
 import { readdir, realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { getErrnoCode } from '../../system/errno.ts';
+import { createFileKindError } from '../../system/input/file-kinds.ts';
 import { describeFileError, InputError } from '../../system/input/input-error.ts';
 import { type InputFile, openInputFiles } from '../../system/input/input-files.ts';
 import { standardInput } from '../../system/input/open-file.ts';
 import { decodeTextStream, isText, splitLineBatches } from '../../system/input/text.ts';
+import { errorMessage } from '../../text/errors.ts';
 import { tryParseJson } from '../../util/json.ts';
 import { quoteShellArg } from '../../util/strings.ts';
 import { headerLineSchema, type RecordingHeader } from './recording-format.ts';
 
 /** `missingBefore` counts the files that are missing between this one and the previous one. */
 type RecordingFile = { readonly content: InputFile; readonly missingBefore: number };
+
+/** Called if samples can be lost, with the name of the file and the reason. */
+export type OnRecordingGap = (text: string) => void;
 
 /** `index` is the file's position in an archive. */
 type PartLocation = {
@@ -24,10 +29,10 @@ type PartLocation = {
  * Yields the rotated files of a recording, oldest first, and then `path` itself. They can be compressed, or all in one
  * archive. Files of other runs are skipped. A pipe can be read only once, so it is used alone.
  */
-export async function* openRecordingFiles(path: string): AsyncGenerator<RecordingFile, void> {
+export async function* openRecordingFiles(path: string, onGap?: OnRecordingGap): AsyncGenerator<RecordingFile, void> {
   if (path === standardInput && process.stdin.isTTY)
     throw new Error('standard input is a terminal: pass the recording file');
-  const parts = (await isRegularFile(path)) ? await findParts(path) : undefined;
+  const parts = (await isRegularFile(path)) ? await findParts(path, onGap) : undefined;
   if (parts !== undefined) return yield* openInOrder(path, parts);
   for await (const content of openContents(path)) yield { content, missingBefore: 0 };
 }
@@ -64,8 +69,8 @@ async function* openContents(path: string): AsyncGenerator<InputFile, void> {
 }
 
 /** Returns undefined for a single file that is not a recording. Reading it produces the specific error. */
-async function findParts(path: string): Promise<readonly PartLocation[] | undefined> {
-  const entries = await listEntries(path);
+async function findParts(path: string, onGap?: OnRecordingGap): Promise<readonly PartLocation[] | undefined> {
+  const entries = await listEntries(path, onGap);
   const [current] = entries;
   if (current === undefined || current.entry !== undefined) return selectArchiveParts(path, entries);
   const { run, part } = current.header ?? {};
@@ -93,11 +98,16 @@ function selectArchiveParts(path: string, entries: readonly PartLocation[]): rea
   );
 }
 
-async function listEntries(path: string): Promise<readonly PartLocation[]> {
+async function listEntries(path: string, onGap?: OnRecordingGap): Promise<readonly PartLocation[]> {
   const parts: PartLocation[] = [];
-  for await (const content of openContents(path)) {
-    const header = await readHeader(content);
-    parts.push({ path, index: parts.length, entry: content.entry, header });
+  try {
+    for await (const content of openContents(path)) {
+      const header = await readHeader(content);
+      parts.push({ path, index: parts.length, entry: content.entry, header });
+    }
+  } catch (error) {
+    if (onGap === undefined || parts.every(({ header }) => header === undefined)) throw error;
+    onGap(errorMessage(error));
   }
   return parts;
 }
@@ -132,8 +142,6 @@ export type RecordedLine = { readonly number: number; readonly value: unknown };
 
 export class NotRecordingError extends Error {}
 
-const maxLineLength = 64 * 1024 * 1024;
-
 /** Matches lines that users add by hand: blank lines, comments and Markdown fences. */
 const ignoredLine = /^\s*(?:$|#|\/\/|```)/;
 
@@ -149,12 +157,12 @@ export async function* readRecordedLines(
   // Only the start is checked, because a file can end in zeros after a power loss.
   if (kind === undefined && !isText(head.subarray(0, 16)))
     throw new NotRecordingError(`${name}: not an etcdoc recording: it is not text`);
+  if (kind !== undefined && !kind.isContainer)
+    throw new NotRecordingError(`cannot read the recording ${name}: ${createFileKindError(kind).message}`);
   let number = 0;
   let parsedCount = 0;
   const parseLine = (text: string, isIncomplete: boolean | undefined): unknown => {
     number += 1;
-    if (text.length > maxLineLength)
-      throw new NotRecordingError(`${name} line ${number}: longer than 64 MiB, so not a recording`);
     if (ignoredLine.test(text) || (parsedCount > 0 && skip?.(text))) return undefined;
     const value = tryParseJson(text);
     if (value !== undefined) parsedCount += 1;
@@ -165,7 +173,7 @@ export async function* readRecordedLines(
     return value;
   };
   try {
-    for await (const { lines, isUnterminated } of splitLineBatches(decodeTextStream(bytes), maxLineLength))
+    for await (const { lines, isUnterminated } of splitLineBatches(decodeTextStream(bytes)))
       for (const text of lines) {
         const value = parseLine(text, isUnterminated);
         if (value !== undefined) yield { number, value };
@@ -178,6 +186,8 @@ export async function* readRecordedLines(
 }
 
 function toRecordingReadError(name: string, cause: unknown): Error {
+  if (cause instanceof InputError)
+    return new InputError(cause.kind, `cannot read the recording ${name}: ${cause.reason}`, cause.fix);
   const reason = `cannot read the recording ${name}: ${describeFileError(cause)}`;
   if (getErrnoCode(cause) !== 'EISDIR') return new Error(reason, { cause });
   const command = `etcdoc inspect ${quoteShellArg(name)}`;

@@ -1,3 +1,4 @@
+import { isPresent } from '../../model/core/step.ts';
 import { formatInteger, joinNames } from '../../util/format.ts';
 import type { FileNote } from './assessment.ts';
 import type { DatabaseOutline } from './database.ts';
@@ -13,6 +14,8 @@ export type ArchiveInfo = {
   readonly unpack: string | undefined;
   /** Why the file cannot be fully unpacked. */
   readonly fault: string | undefined;
+  /** Why the archive can have more files, although nothing proves damage. */
+  readonly unverified?: string | undefined;
   /** The other snapshots in the archive. `closed` lists the files that could not be opened. */
   readonly others: readonly string[];
   readonly closed: readonly string[];
@@ -31,17 +34,19 @@ export function summarizeNames(names: readonly string[]): string {
 /** Reports damage to the archive. */
 export function listArchiveNotes(archive: ArchiveInfo | undefined, snapshot?: DatabaseOutline): FileNote[] {
   if (archive?.fault === undefined) return [];
+  const text = `The file cannot be fully unpacked: ${archive.fault}.`;
   // A correct checksum proves that the damage comes after the snapshot.
-  const severity = snapshot?.checksum === 'right' ? 'warning' : 'critical';
-  return [{ severity, text: `The file cannot be fully unpacked: ${archive.fault}.`, steps: damagedSnapshotSteps }];
+  if (snapshot?.checksum === 'right') return [{ severity: 'warning', text }];
+  return [{ severity: 'critical', text, steps: damagedSnapshotSteps }];
 }
 
 /** Describes the etcd data in an archive that was not verified, phrased to follow the archive's name. */
-export function listUnverifiedData({ entry, others, closed, logFiles }: ArchiveInfo): string[] {
+export function listUnverifiedData({ entry, unverified, others, closed, logFiles }: ArchiveInfo): string[] {
   const advice = 'unpack the archive and inspect the folder';
   return [
+    unverified,
     others.length > 0 && `only ${entry} was verified, not ${summarizeNames(others)}: ${advice}`,
     closed.length > 0 && `it has files that cannot be opened here (${summarizeNames(closed)}): ${advice}`,
     logFiles > 0 && `its WAL was not verified, so it is unknown whether a member can start from it: ${advice}`,
-  ].filter((text) => text !== false);
+  ].filter(isPresent);
 }

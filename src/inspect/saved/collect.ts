@@ -22,7 +22,8 @@ export function collectSavedOutput({ name, entry, head }: SavedFile & { readonly
   if (head?.length === 0) addEmptyFile({ name, entry }, scan);
   const saved = { name, entry, text: '', firstLine: 1 };
   let [openLine, isKept] = ['', false];
-  const hasHole = createHoleTest();
+  const testHole = createHoleTest();
+  let hasHole = false;
   return (raw: string): void => {
     const chunk = raw.replaceAll('\0', '');
     const lines = openLine + chunk;
@@ -37,7 +38,8 @@ export function collectSavedOutput({ name, entry, head }: SavedFile & { readonly
       scan.texts.push(saved);
       scan.charsLeft -= saved.text.length;
     }
-    if (hasHole(raw) && isKept) scan.gaps.add(`${name}: ${zeroedTextReason}`);
+    hasHole ||= testHole(raw);
+    if (hasHole && isKept) scan.gaps.add(`${name}: ${zeroedTextReason}`);
     if (isKept) scan.charsLeft -= chunk.length;
     else if (saved.text.length > 2 ** 16) {
       // The text right before the first output is kept, because it can have the command or the start of a page.

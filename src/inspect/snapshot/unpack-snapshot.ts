@@ -55,6 +55,7 @@ type ArchiveScan = {
   walFiles: number;
   best?: Candidate;
   fault?: string | undefined;
+  refusal?: InputError;
 };
 
 /** Enough to recognize a database by its pages if its header is lost. */
@@ -86,8 +87,8 @@ export async function unpackSnapshot(path: string, options: UnpackOptions): Prom
   } catch (error) {
     signal?.throwIfAborted();
     if (!(error instanceof InputError)) throw error;
-    if (error.kind === 'refused') return { snapshot: failAsUnopenable(error.reason, error.fix), packed: undefined };
-    scan.fault = error.message;
+    if (error.kind === 'refused') scan.refusal = error;
+    else scan.fault = error.message;
   }
   return summarizeScan(scan, path);
 }
@@ -101,14 +102,16 @@ function addCandidate(scan: ArchiveScan, candidate: Candidate, path: string): vo
   if (isWalFile(basename(file.entry ?? ''))) scan.walFiles += 1;
 }
 
-function summarizeScan({ names, walFiles, best, fault }: ArchiveScan, path: string): UnpackResult {
-  if (best === undefined) return { snapshot: explainMissingSnapshot(names, fault), packed: undefined };
+function summarizeScan(scan: ArchiveScan, path: string): UnpackResult {
+  const { names, walFiles, best, fault, refusal } = scan;
+  if (best === undefined) return { snapshot: explainMissingSnapshot(scan), packed: undefined };
   const { formats, entry } = best.file;
   const packed = {
     packing: formats,
     entry: entry === undefined ? undefined : shorten(entry),
     unpack: path === standardInput ? undefined : buildUnpackCommand(path, best.file),
     fault: 'state' in best.snapshot ? undefined : (best.fault ?? fault),
+    unverified: refusal?.message,
     others: names.snapshots.toSpliced(best.index, 1),
     closed: names.unopenable,
     logFiles: walFiles,
@@ -120,8 +123,9 @@ function summarizeScan({ names, walFiles, best, fault }: ArchiveScan, path: stri
 const rankCandidate = ({ snapshot, file }: Candidate): number =>
   'state' in snapshot && !hasBoltPages(file.head) ? -1 : (file.mtimeMs ?? 0);
 
-function explainMissingSnapshot(names: ArchiveScan['names'], fault: string | undefined): SnapshotFailure {
+function explainMissingSnapshot({ names, fault, refusal }: ArchiveScan): SnapshotFailure {
   if (fault !== undefined) return failAsDamaged(fault);
+  if (refusal !== undefined) return failAsUnopenable(refusal.reason, refusal.fix);
   const advice = 'unpack the archive and the files in it';
   if (names.unopenable.length > 0)
     return failAsUnopenable(`${summarizeNames(names.unopenable)} in it cannot be opened here`, advice);
@@ -209,7 +213,8 @@ async function streamDatabase(
 ): Promise<StreamedDatabase | undefined> {
   const neededBytes = pageCount * pageBytes;
   const from = isInMemory ? 0 : rootPage * pageBytes;
-  const buffer = Buffer.allocUnsafe(isInMemory ? neededBytes : pageBytes);
+  // The page after the last one shows whether a checksum was there.
+  const buffer = Buffer.allocUnsafe((isInMemory ? neededBytes : 0) + pageBytes);
   const verifier = createTrailingChecksum();
   let [fileBytes, filled] = [0, 0];
   const add = (chunk: Buffer): void => {

@@ -38,7 +38,7 @@ const encrypted = (id: string, signature: RegExp, command: string, remark?: stri
 // biome-ignore-start lint/suspicious/noControlCharactersInRegex: file signatures contain control bytes.
 const kinds: readonly FileKind[] = [
   compressed('gzip', 'a gzip file', /^\x1f\x8b\x08/, 'gzip -dc FILE > PLAIN'),
-  compressed('zstd', 'a zstd file', /^(?:\x28\xb5\x2f\xfd|[\x50-\x5f]\x2a\x4d\x18)/, 'zstd -dc FILE > PLAIN'),
+  compressed('zstd', 'a zstd file', /^(?:\x28\xb5\x2f\xfd|[\x50-\x5f]\x2a\x4d\x18)/, 'zstd -dc --long=31 FILE > PLAIN'),
   compressed('xz', 'an xz file', /^\xfd7zXZ\0/, 'xz -dc FILE > PLAIN'),
   compressed('bzip2', 'a bzip2 file', /^BZh[1-9](?:1AY&SY|\x17rE8P\x90)/, 'bzip2 -dc FILE > PLAIN'),
   compressed('lz4', 'an lz4 file', /^\x04\x22\x4d\x18/, 'lz4 -dc FILE > PLAIN'),

@@ -4,8 +4,8 @@ import { fileErrorMessages } from '../regular-file.ts';
 export type FileFix = { readonly where: string; readonly command: string; readonly remark?: string | undefined };
 
 /**
- * Unreadable file content. The message is phrased to follow the file name. `refused` is an unsupported type that may be
- * intact.
+ * Unreadable file content. The message is phrased to follow the file name. `refused` means that etcdoc cannot read it,
+ * or that the cause is unknown. Only the other kinds prove damage.
  */
 export class InputError extends Error {
   readonly kind: 'refused' | 'truncated' | 'corrupt';
@@ -32,6 +32,9 @@ export const createTruncatedError = (format: string): InputError =>
 
 export const createCorruptError = (format: string, detail: string): InputError =>
   new InputError('corrupt', `its ${format} data is corrupt (${detail})`);
+
+export const createUnreadRestError = (format: string): InputError =>
+  new InputError('corrupt', `its ${format} data is followed by other bytes, which were not read`);
 
 export const missingTarget = 'it is a link whose target was not copied: use tar -h or cp -L';
 

@@ -7,6 +7,8 @@ export const standardInput = '-';
 /** Large enough to be fast, and small enough to keep the screen responsive. */
 export const inputChunkBytes = 128 * 1024;
 
+export const isZeroed = (bytes: Buffer): boolean => bytes.equals(Buffer.alloc(bytes.length));
+
 export type OpenOptions = {
   readonly signal?: AbortSignal | undefined;
   /** Reports the raw bytes read so far, before decompression, so that they can be compared with the file size. */

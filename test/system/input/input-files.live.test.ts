@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { closeSync, mkdtempSync, openSync, rmSync, writeFileSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { constants, gunzipSync } from 'node:zlib';
@@ -63,6 +63,102 @@ test.each(compressors)('%s with a changed byte is reported as corrupt', async (p
   const packed = compressWith(program, text);
   packed.fill(0x55, 5000, 5010);
   expect((await read(packed))[0]?.fault).toBe('corrupt');
+});
+
+/** Cuts the bytes at `at`, or overwrites or inserts `length` bytes there. */
+const damages = fc.record({
+  kind: fc.constantFrom('cut', 'overwrite', 'insert'),
+  length: fc.constantFrom(1, 2, 3, 4, 9, 512, 4096, 200_000),
+  byte: fc.oneof(fc.constant(0), fc.nat(255)),
+});
+
+test.each(compressors)('damaged %s yields all of its content or an error', async (program) => {
+  const parts = [text.slice(0, 300_000), 'the last line\n'];
+  const frames = parts.map((part) => compressWith(program, part));
+  const whole = Buffer.concat(frames);
+  const boundary = frames[0]?.length ?? 0;
+  const places = fc.oneof(
+    fc.integer({ min: 16, max: whole.length }),
+    fc.integer({ min: boundary - 2, max: boundary + 4 }),
+    fc.constant(boundary),
+  );
+  await fc.assert(
+    fc.property(places, damages, async (at, { kind, length, byte }) => {
+      const end = { cut: whole.length, overwrite: at + length, insert: at }[kind];
+      const filler = Buffer.alloc(kind === 'cut' ? 0 : length, byte);
+      const damaged = Buffer.concat([whole.subarray(0, at), filler, whole.subarray(end)]);
+      // Without its last frame, the file is valid.
+      fc.pre(damaged.subarray(boundary).some(Boolean) || at !== boundary);
+      const [one] = await read(damaged);
+      if (one?.fault === undefined) expect(one?.text === parts.join('')).toBe(true);
+    }),
+    { numRuns: 60 },
+  );
+});
+
+test.each(compressors)('reports bytes after the end of %s data', async (program) => {
+  const packed = compressWith(program, text);
+  for (const rest of ['some more text', `${'\0'.repeat(300_000)}x`, packed.subarray(0, 1), packed.subarray(0, 3)])
+    expect((await read(Buffer.concat([packed, Buffer.from(rest)])))[0]?.fault).toBeDefined();
+});
+
+test('accepts the padding that a format allows', async () => {
+  const tar = createArchive('tar', { a: text });
+  const skippable = Buffer.from('5e2a4d1802000000abcd', 'hex');
+  const valid = [
+    ...[1, 100, 10_240, 300_000].flatMap((length) =>
+      [compressWith('gzip', text), tar, compressWith('gzip', tar)].map((one) => [one, Buffer.alloc(length)]),
+    ),
+    [skippable, compressWith('zstd', text), skippable],
+    [execFileSync('pzstd', ['-qc'], { input: text })],
+  ];
+  for (const parts of valid)
+    expect((await read(Buffer.concat(parts))).map((one) => [one.text === text, one.why])).toEqual([[true, undefined]]);
+});
+
+test.each([
+  ['a long zstd window', () => execFileSync('zstd', ['--long=28'], { input: text }), /over 128 MiB.*--long=31/],
+  ['a zstd dictionary', () => Buffer.from('28b52ffd210703190000616161', 'hex'), /dictionary/],
+  ['another zip method', () => createArchive('zip', { a: text }, ['-Z', 'bzip2']), /unsupported/],
+  ['a padded zip', () => Buffer.concat([createArchive('zip', { a: text }), Buffer.alloc(100)]), /unzip/],
+  ['joined zip archives', () => Buffer.concat([1, 2].map(() => createArchive('zip', { a: text }))), /does not list/],
+  ['a sparse file in a GNU tar', () => createSparseArchive('gnu'), /sparse/],
+  ['a sparse file in a pax tar', () => createSparseArchive('pax'), /sparse/],
+])('refuses %s without calling it damaged', async (_, make, why) => {
+  const failures = (await read(make())).filter((one) => one.why !== undefined);
+  expect(new Set(failures.map(({ fault }) => fault))).toEqual(new Set(['refused']));
+  expect(failures[0]?.why).toMatch(why);
+});
+
+function createSparseArchive(format: string): Buffer {
+  const fd = openSync(join(directory, 'sparse'), 'w');
+  for (let part = 0; part < 8; part += 1) writeSync(fd, 'data', part * 2 ** 20);
+  closeSync(fd);
+  return execFileSync('tar', ['-cS', `--format=${format}`, 'sparse'], { cwd: directory });
+}
+
+test.each(['gnu', 'pax'])('reports a hole that erases whole entries of a %s tar', async (format) => {
+  const files = { a: 'one\n', [longName]: text, zeros: Buffer.alloc(2048), last: 'four\n' };
+  const pack = (count: number) =>
+    createArchive('tar', Object.fromEntries(Object.entries(files).slice(0, count)), [`--format=${format}`, '-b1']);
+  const findEnd = (count: number) => pack(count).length - 1024;
+  expect((await read(pack(4))).flatMap(({ why }) => why ?? [])).toEqual([]);
+  for (const [from, to] of [
+    [1, 2],
+    [2, 3],
+    [1, 3],
+  ] as const) {
+    const all = await read(pack(4).fill(0, findEnd(from), findEnd(to)));
+    expect(all.slice(-2)).toMatchObject([{ text: 'four\n' }, { why: expect.stringContaining('zeros between') }]);
+  }
+});
+
+test('a zip with any damaged byte in its directory yields all of its files or an error', async () => {
+  const whole = createArchive('zip', { a: 'one', b: 'two' });
+  for (let at = whole.indexOf('PK\x01\x02'); at < whole.length; at += 1) {
+    const all = await read(Buffer.from(whole).fill(1, at, at + 1));
+    if (all.every(({ fault }) => fault === undefined)) expect(all.map((one) => one.text)).toEqual(['one', 'two']);
+  }
 });
 
 test('reads all available data from a truncated gzip file', async () => {

@@ -29,16 +29,16 @@ test.each(Object.entries(textEncoders))('decodes %s whole and in any chunks', (_
   ),
 );
 
-test('reassembles lines from any chunks and truncates long ones', () =>
+test('reassembles lines from any chunks', () =>
   fc.assert(
     fc.property(fc.array(fc.string({ unit: fc.constantFrom('a', 'b', 'c', '\n') })), async (pieces) => {
       const expected = pieces.join('').split('\n');
       const last = expected.pop() ?? '';
-      const lines = await Array.fromAsync(splitLineBatches(stream(pieces), 4));
+      const lines = await Array.fromAsync(splitLineBatches(stream(pieces)));
       const selectLines = (wanted: boolean) =>
         lines.filter(({ isUnterminated }) => isUnterminated === wanted).flatMap((one) => one.lines);
-      expect(selectLines(false)).toEqual(expected.map((line) => line.slice(0, 5)));
-      expect(selectLines(true)).toEqual(last === '' ? [] : [last.slice(0, 5)]);
+      expect(selectLines(false)).toEqual(expected);
+      expect(selectLines(true)).toEqual(last === '' ? [] : [last]);
     }),
   ));
 

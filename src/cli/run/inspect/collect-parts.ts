@@ -48,6 +48,7 @@ export async function collectParts(
   const isReported = (name: string) => files.some(({ inspection }) => isInPath(name, inspection.path, texts));
   // The report on a damaged snapshot already has the error of its archive.
   const damaged = files.flatMap(({ inspection, assessment }) => (assessment.level === 'critical' ? inspection : []));
+  const errors = inputs.opened.flatMap(({ inspection, error }) => (damaged.includes(inspection) ? [] : (error ?? [])));
   return {
     parts: [...parts, ...conflicts],
     ranked: [
@@ -59,8 +60,7 @@ export async function collectParts(
     ].filter(isPresent),
     comparison: data?.comparison,
     unread: [
-      ...texts.unread,
-      ...inputs.opened.flatMap(({ inspection, error }) => (damaged.includes(inspection) ? [] : (error ?? []))),
+      ...new Set([...texts.unread, ...errors]),
       ...[...unreadLogs].map(
         (name) =>
           `${name}: a part of it could be from any program: if it is etcd's log, pass it alone to etcdoc diagnose logs`,

@@ -22,6 +22,7 @@ export function buildDataPart(files: readonly InspectedFile[], verbose: boolean)
     title: 'Data',
     json: files.map(({ inspection, assessment }) => ({ ...inspection, judgement: assessment })),
     claims: files.flatMap(listClaims),
+    isIncomplete: files.some(({ inspection }) => inspection.packed?.fault !== undefined),
   };
   if (files.length === 1) {
     const { level, headline } = worst.assessment;
@@ -32,7 +33,8 @@ export function buildDataPart(files: readonly InspectedFile[], verbose: boolean)
   const { level, headline } = addWorstFile(comparison, worst);
   const reports = verbose ? files.map((file) => formatInspectReport(file, { verbose })) : [];
   const details = [formatFileComparison(comparison), ...reports].join('\n');
-  const isIncomplete = [comparison, ...files.map(({ assessment }) => assessment)].some(isUnknown);
+  const isIncomplete =
+    common.isIncomplete || [comparison, ...files.map(({ assessment }) => assessment)].some(isUnknown);
   return { ...common, level, label: fileLevelLabels[level], headline, details, comparison, isIncomplete };
 }
 

@@ -1,3 +1,4 @@
+import { readFileSamples } from '../../../collector/recording/read-samples.ts';
 import type { ReportPart } from '../../../inspect/report/combined-report.ts';
 import { type OnRecordingProgress, readRecording } from '../../../loop/read-recording.ts';
 import type { Level } from '../../../model/core/severity.ts';
@@ -12,6 +13,7 @@ import type { ClusterView } from '../../../model/view/view.ts';
 import { buildCheckReport } from '../../../report/check-json.ts';
 import { formatBriefReport } from '../../../report/check-text.ts';
 import { wrapStep } from '../../../report/text-layout.ts';
+import type { InputFile } from '../../../system/input/input-files.ts';
 import { standardInput } from '../../../system/input/open-file.ts';
 import { errorMessage } from '../../../text/errors.ts';
 import { quoteShellArg } from '../../../util/strings.ts';
@@ -48,6 +50,14 @@ export async function assessRecording(
   if (view === undefined) return { error: error ?? `${name}: the recording has no samples` };
   const latency = { at: view.at, members: view.members.map(({ latency, slowness }) => ({ latency, slowness })) };
   return { part: { ...buildPart(view, lastCritical, name, path), path, latency }, error };
+}
+
+export async function verifyRecording(file: InputFile, onGap: (text: string) => void): Promise<void> {
+  try {
+    await readRecording(readFileSamples(file, undefined, onGap), {}, () => {});
+  } catch (error) {
+    onGap(errorMessage(error));
+  }
 }
 
 function buildPart(view: ClusterView, lastCritical: Alert | undefined, name: string, path: string): ReportPart {

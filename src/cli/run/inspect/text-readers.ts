@@ -88,8 +88,9 @@ export function createTextReaders(paths: readonly string[], trackRecording: OnRe
       return typeof report === 'string' ? addUnread(report) : void reports.push(report);
     }
     if (!origin.isNamed) partNumbers.getOrInsertComputed(own.run, () => new Set()).add(own.number);
-    // The last part of a rotated recording has its end.
-    if (own.number < (earlier?.number ?? 0)) return;
+    // The last part of a rotated recording has its end, so an earlier one is only verified.
+    if (own.number < (earlier?.number ?? 0))
+      return (await import('./recording-part.ts')).verifyRecording(file, addUnread);
     const { part, error } = await inspectRecording(file, origin, addUnread, trackRecording);
     if (part !== undefined) recordings.set(own.run, { part, number: own.number });
     if (error !== undefined) addUnread(error);

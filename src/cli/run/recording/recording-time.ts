@@ -1,8 +1,8 @@
 import { statSync } from 'node:fs';
 import { readSamples, readSampleTimes } from '../../../collector/recording/read-samples.ts';
-import { readRecording } from '../../../loop/read-recording.ts';
+import { readRecording, toRecordingError } from '../../../loop/read-recording.ts';
 import { tryOr } from '../../../system/try-or.ts';
-import { toUsageError, UsageError } from '../../../text/errors.ts';
+import { UsageError } from '../../../text/errors.ts';
 import { dayMs, hourMs, resolveTimeOfDay } from '../../../util/time.ts';
 
 /** Returns the first occurrence of a UTC time of day in a recording, in ms since the epoch. */
@@ -28,7 +28,7 @@ export async function readRecordingTime(path: string, sample: 'first' | 'last', 
         ? (await readRecording(readSamples(path), { until: Number.NEGATIVE_INFINITY }, () => {})).nextAt
         : (await readSampleTimes((skip) => readSamples(path, skip))).at(-1);
   } catch (error) {
-    throw toUsageError(error);
+    throw toRecordingError(error);
   }
   if (time === undefined) throw new UsageError(`${path} has no sample`);
   return time;

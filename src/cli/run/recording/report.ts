@@ -1,10 +1,10 @@
 import { basename } from 'node:path';
 import { readSamples } from '../../../collector/recording/read-samples.ts';
-import { readRecording } from '../../../loop/read-recording.ts';
+import { readRecording, toRecordingError } from '../../../loop/read-recording.ts';
 import { createMonitor, screenOptions } from '../../../model/monitor.ts';
 import { createPeriod } from '../../../model/timeline/period/period.ts';
 import { type PeriodFormat, renderPeriodReport } from '../../../report/period/period-report.ts';
-import { toUsageError, UsageError } from '../../../text/errors.ts';
+import { UsageError } from '../../../text/errors.ts';
 import { dayMs, formatIsoTime, resolveTimeOfDay } from '../../../util/time.ts';
 import { readConfigFile } from '../../options/config-file.ts';
 import type { TimeOrClock } from '../../options/parsers.ts';
@@ -41,7 +41,7 @@ export async function runReportCommand(path: string, flags: ReportFlags): Promis
     monitor.push(sample);
     builder.add(monitor);
   })
-    .catch((error: unknown) => Promise.reject(toUsageError(error)))
+    .catch((error: unknown) => Promise.reject(toRecordingError(error)))
     .finally(progress.clear);
   const period = builder.result();
   if (period === undefined) throw noSampleError(path, monitor.latest?.at, nextAt);

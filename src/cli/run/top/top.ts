@@ -90,7 +90,10 @@ async function runMonitor(flags: TopFlags, report?: ReportFile): Promise<number>
     distribution,
     connection,
   };
-  const player = onScreen ? await openPlayer(flags, monitorOptions) : undefined;
+  // The player can read a recording more than once.
+  const gaps = new Set<string>();
+  const onGap = (text: string) => void gaps.add(text);
+  const player = onScreen ? await openPlayer(flags, monitorOptions, onGap) : undefined;
   const monitor = player?.loadedMonitor ?? createMonitor(monitorOptions);
   let recording: RecordingSwitch | undefined;
   // Messages about recording and report files are buffered until the screen closes.
@@ -111,7 +114,7 @@ async function runMonitor(flags: TopFlags, report?: ReportFile): Promise<number>
     open:
       replay === undefined
         ? pickLiveFeed(flags, plan, interval, onScreen)
-        : createReplayFeed(player ?? replay, () => player?.close()),
+        : createReplayFeed(player ?? replay, () => player?.close(), onGap),
     getRecorder: () => recording,
   });
 
@@ -169,17 +172,19 @@ async function runMonitor(flags: TopFlags, report?: ReportFile): Promise<number>
   }
 
   try {
-    return await (onScreen ? runOnScreen() : runInBatchMode());
+    const exitCode = await (onScreen ? runOnScreen() : runInBatchMode());
+    return exitCode === 0 && gaps.size > 0 ? 3 : exitCode;
   } finally {
     session.stop();
     await recording?.close();
-    for (const message of messages) printError(message);
+    for (const message of [...messages, ...gaps]) printError(message);
   }
 }
 
 async function openPlayer(
   { replay, at, speed }: TopFlags,
   monitorOptions: MonitorOptions,
+  onGap: (text: string) => void,
 ): Promise<Player | undefined> {
   if (replay === undefined) return undefined;
   const [{ Player }, { readSamples }] = await Promise.all([
@@ -187,7 +192,7 @@ async function openPlayer(
     import('../../../collector/recording/read-samples.ts'),
   ]);
   const canReread = canReadTwice(replay);
-  return new Player({ read: (skip) => readSamples(replay, skip), canReread, monitorOptions, at, speed });
+  return new Player({ read: (skip) => readSamples(replay, skip, onGap), canReread, monitorOptions, at, speed });
 }
 
 function explainDisabledActions({ allowActions }: TopFlags, { endpoints }: ConnectionPlan): string | undefined {
