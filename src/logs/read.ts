@@ -10,7 +10,14 @@ import { createMemberTracker, getFileOrigin, type LogMember, type LogWriter, toL
 import { createClientLineReader, isRelatedLine } from './parse/client-lines.ts';
 import { type ClientProgram, findClientProgram, isKnownClient } from './parse/client-programs.ts';
 import { createHostLineReader } from './parse/host-lines.ts';
-import type { HostLine, LogLine, OtherEntry, ServerLogEntry, UnparsedReason } from './parse/log-entry.ts';
+import {
+  type HostLine,
+  isProbeEntry,
+  type LogLine,
+  type OtherEntry,
+  type ServerLogEntry,
+  type UnparsedReason,
+} from './parse/log-entry.ts';
 import { canBeApiTrace } from './parse/programs.ts';
 import {
   describeMissingLog,
@@ -146,7 +153,7 @@ export async function* readServerLog(
     return result;
   }
   const readFiles = (emit: (located: LocatedEntry) => void) =>
-    readLogSources(sources, options, ({ name, entry: archivePath, archive }) => {
+    readLogSources(sources, { ...options, since }, ({ name, entry: archivePath, archive }) => {
       finishFile();
       corrector = createClockCorrector((located, at) => {
         if (!isInconclusive(located.entry)) lastAt = Math.max(lastAt, at ?? 0);
@@ -159,7 +166,8 @@ export async function* readServerLog(
       let previousAt: number | undefined;
       const readClientLine = createClientLineReader(archivePath ?? name, (program) => programs.add(program));
       const select = (entry: ServerLogEntry): LocatedEntry['entry'] | undefined => {
-        if (entry.kind !== 'other' || canBeApiTrace(entry.text) || parseEvent(entry, units)) return entry;
+        if (entry.kind !== 'other' || isProbeEntry(entry) || canBeApiTrace(entry.text) || parseEvent(entry, units))
+          return entry;
         const hostLine = readHostLine?.(entry);
         if (hostLine !== undefined) return { kind: 'host', line: hostLine };
         const line = listener.onClientLine && readClientLine(entry);
@@ -228,6 +236,7 @@ const getEntryTime = (entry: LocatedEntry['entry']) => ('line' in entry ? entry.
 function toClockReading(entry: LocatedEntry['entry'], source: string | undefined, isLocal: boolean): ClockReading {
   const [clock, isOneHost] = [source ?? '', isLocal || source !== undefined];
   if (entry.kind === 'etcd') return { clock, isOneHost, line: entry.line };
+  if (entry.kind === 'other' && isProbeEntry(entry)) return { clock, isOneHost, line: toLogLine('', entry.at) };
   if (entry.kind === 'client' && isOneHost && findClientProgram(entry.line.program)?.managesEtcd)
     return { clock: `${clock} client`, isOneHost, line: entry.line };
   const isService = entry.kind === 'other' && entry.program === 'systemd' && isOneHost;
@@ -253,6 +262,11 @@ function createTally(listener: ServerLogListener, units: readonly string[]) {
   let [lines, truncated, dropped, from, to] = [0, 0, 0, Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
   const filters = new Map<string, TemporaryEtcdFilter>();
   const getFilter = ({ origin }: LogWriter) => filters.getOrInsertComputed(origin, createTemporaryEtcdFilter);
+  const countLine = (at: number | undefined) => {
+    lines += 1;
+    from = Math.min(from, at ?? from);
+    to = Math.max(to, at ?? to);
+  };
   const addOther = (entry: OtherLine, log: string, origin: string, at: number | undefined) => {
     const event = parseEvent({ ...entry, at }, units);
     if (event?.type === 'dropped') dropped += event.count;
@@ -266,10 +280,8 @@ function createTally(listener: ServerLogListener, units: readonly string[]) {
     add({ entry, log, origin, at }: LocatedEntry): void {
       if (entry.kind === 'etcd') {
         const line = entry.line.at === at ? entry.line : { ...entry.line, at };
-        lines += 1;
+        countLine(at);
         if (entry.isTruncated) truncated += 1;
-        from = Math.min(from, at ?? from);
-        to = Math.max(to, at ?? to);
         const writer = getWriter(origin, line);
         getFilter(writer).add(line, () => listener.onLine(line, writer, log));
       } else if (entry.kind === 'unparsed') {
@@ -277,6 +289,7 @@ function createTally(listener: ServerLogListener, units: readonly string[]) {
         unread.set(entry.reason, { ...first, count: first.count + 1 });
       } else if (entry.kind === 'client') listener.onClientLine?.(withTime(entry.line, at), origin, log);
       else if (entry.kind === 'host') listener.onHostLine?.(withTime(entry.line, at), origin, log);
+      else if (isProbeEntry(entry)) countLine(at);
       else addOther(entry, log, origin, at);
     },
     finish() {

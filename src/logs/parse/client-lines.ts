@@ -55,7 +55,8 @@ export function createClientLineReader(path: string, onProgram?: (program: Clien
 
 /** A line that no reader has used is searched only for the name, which is quick. */
 export function isRelatedLine(entry: ServerLogEntry, isUsed: boolean): boolean {
-  if (entry.kind !== 'other' || etcdName.test(entry.text) || etcdName.test(entry.program ?? '')) return true;
+  if (entry.kind !== 'other' || entry.probeLevel !== undefined) return true;
+  if (etcdName.test(entry.text) || etcdName.test(entry.program ?? '')) return true;
   return isUsed && (isAboutEtcd(entry.text) || parseUnitLine(entry)?.fields.systemd === 'failure');
 }
 

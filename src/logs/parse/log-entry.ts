@@ -27,6 +27,8 @@ export type OtherEntry = BaseEntry & {
   /** For example, `systemd`, `kernel` or `k3s`. */
   readonly program?: string | undefined;
   readonly pid?: string | undefined;
+  /** Set, with an empty text, for a line of etcd that etcdoc caused. It proves only that etcd logged at this level. */
+  readonly probeLevel?: LogLine['level'] | undefined;
   /** Set for a warning, crash or system error that etcd or any other Go program could have written. */
   readonly isUnconfirmed?: true | undefined;
   /** Epoch ms. */
@@ -76,6 +78,9 @@ export type HostLine = LogLine &
     /** Set if it repeats the previous line with one more detail. */
     readonly isUpdate?: boolean | undefined;
   };
+
+export const isProbeEntry = (entry: ServerLogEntry): boolean =>
+  entry.kind === 'other' && entry.probeLevel !== undefined;
 
 /** Parses the first timestamp to epoch ms. Assumes the local zone and the last twelve months where unspecified. */
 export function parseLogTime(text: string, now = Date.now()): number | undefined {

@@ -30,7 +30,7 @@ export async function readLogEntries(
 export function createEntryReader(origin: LogOrigin, emit: LogEntryHandler) {
   const times = createTimeResolver(origin);
   const names = { getProgram: memoize(classifyProgram), internSource: memoize((name) => name) };
-  const classifier = createLineClassifier(times, names, dropOwnProbes(maskLogKeys(emit)), origin.needsProof);
+  const classifier = createLineClassifier(times, names, blankOwnProbes(maskLogKeys(emit)), origin.needsProof);
   const splitter = createRecordSplitter(createUnwrapper(names.getProgram, classifier.add));
   return {
     write: splitter.write,
@@ -43,10 +43,11 @@ export function createEntryReader(origin: LogOrigin, emit: LogEntryHandler) {
 }
 
 /** etcd logs the connections that etcdoc's TLS probes leave, and each of its reads through a distant member as slow. */
-const dropOwnProbes =
+const blankOwnProbes =
   (emit: LogEntryHandler): LogEntryHandler =>
   (entry) => {
     if (entry.kind !== 'etcd' || !isOwnProbe(entry.line)) emit(entry);
+    else emit({ kind: 'other', text: '', source: entry.source, at: entry.line.at, probeLevel: entry.line.level });
   };
 
 /** The legacy format of etcd 3.4 has no fields. */

@@ -5,6 +5,7 @@ import {
   type WrappedRows,
   type WrapRules,
 } from '../../system/input/lines/wrap-joiner.ts';
+import { nulRun } from '../../system/input/text.ts';
 import { logPatterns } from '../patterns/server.ts';
 import { isLineStart } from './envelopes.ts';
 import { createJsonDocument, isJsonDocumentStart, type JsonDocument } from './json-document.ts';
@@ -27,9 +28,6 @@ const batchLines = 256;
 const maxBlankLines = 256;
 /** A few lines of description can precede a table header. */
 const maxHeaderLine = 20;
-
-/** Power loss and logrotate leave runs of NUL bytes. The journal's export format has only shorter runs. */
-const nulRun = '\0'.repeat(8);
 
 /** Splits text into records. Most are one line, some span several, and one line of JSON can hold millions. */
 export function createRecordSplitter(unwrapper: Unwrapper): ChunkSink {
@@ -72,6 +70,8 @@ export function createRecordSplitter(unwrapper: Unwrapper): ChunkSink {
   function add(chunk: string): void {
     if (overflow === undefined) partial += chunk;
     else overflow.write(chunk, lineNumber);
+    // Zeros do not count toward the limit. A short run stays, so that it still joins the rest in the next chunk.
+    if (partial.length > maxLogLineChars) partial = partial.replace(/\0{9,}/g, nulRun);
     if (partial.length <= maxLogLineChars) return;
     flushBatch();
     joiner.end();

@@ -10,15 +10,18 @@ import { getInputName, type InputFile, openInputFiles } from '../../system/input
 import { type OpenOptions, standardInput } from '../../system/input/open-file.ts';
 import {
   createHoleTest,
+  createLongLineError,
   decodeTextStream,
   isText,
   isTextWithZeros,
+  maxLineChars,
+  nulRun,
   zeroedTextReason,
 } from '../../system/input/text.ts';
 import { awaitWithProgress, createProgress, type Progress } from '../../system/progress.ts';
 import { sumBy } from '../../util/math.ts';
 import { quoteShellArg } from '../../util/strings.ts';
-import type { LogEntryHandler, ServerLogEntry } from '../parse/log-entry.ts';
+import { isProbeEntry, type LogEntryHandler, parseLogTime, type ServerLogEntry } from '../parse/log-entry.ts';
 import { isNamedAfterEtcd } from '../parse/programs.ts';
 import { readLogEntries } from '../parse/read-entries.ts';
 import type { LogOrigin } from '../parse/resolve-time.ts';
@@ -68,11 +71,18 @@ export type SourcesRead = {
 /** Lets a second reader see the decoded text of each file, because a pipe can be read only once. */
 export type TextWatcher = (content: LogContent) => ((chunk: string) => void) | undefined;
 
+type SourceOptions = {
+  readonly signal: AbortSignal;
+  readonly watchText?: TextWatcher | undefined;
+  /** The start of the period that the caller judges, in epoch ms. A hole in a local log counts only after it. */
+  readonly since?: number | undefined;
+};
+
 const mebibyte = 1 << 20;
 
 export async function* readLogSources(
   sources: readonly LogSource[],
-  { signal, watchText }: { readonly signal: AbortSignal; readonly watchText?: TextWatcher | undefined },
+  { signal, watchText, since = Number.POSITIVE_INFINITY }: SourceOptions,
   createHandler: (content: LogContent) => LogEntryHandler,
 ): AsyncGenerator<Progress, SourcesRead> {
   const [names, failures, assumptions] = [[] as string[], [] as Step[], new Set<string>()];
@@ -89,7 +99,7 @@ export async function* readLogSources(
     const { name, entry, mtimeMs: changedAt } = content;
     const canBeForeign = needsProof ?? (!isLocal && (sources.length > 1 || entry !== undefined));
     const onText = watchText?.(content);
-    const origin = { changedAt, isLocal, onText, needsProof: canBeForeign && !isNamedAfterEtcd(entry ?? name) };
+    const origin = { changedAt, isLocal, onText, since, needsProof: canBeForeign && !isNamedAfterEtcd(entry ?? name) };
     const { timeNotes, failure } = await readLog(content, origin, signal, createHandler(content));
     if (content.head?.length === 0 && failure === undefined && !isLocal)
       return void nonLogs.push({ name: content.name, reason: 'it is empty' });
@@ -139,14 +149,20 @@ function describeFailure(name: string, error: unknown): Step {
 /** A file that was modified this recently can end in a partly written line. */
 const recentWriteMs = 60_000;
 
-type WatchedOrigin = LogOrigin & { readonly onText: ReturnType<TextWatcher> };
+type WatchedOrigin = LogOrigin & { readonly onText: ReturnType<TextWatcher>; readonly since: number };
+
+/** Enough text to contain a timestamp. */
+const afterHoleChars = 4096;
 
 /** Entries before a read error are still emitted. */
 async function readLog(content: LogContent, origin: WatchedOrigin, signal: AbortSignal, emit: LogEntryHandler) {
   const { mtimeMs, formats = [] } = content;
   let failure: unknown;
   let endsWithNewline = true;
-  let hasHole = false;
+  /** The text after the last hole. */
+  let afterHole: string | undefined;
+  /** The length of the current line since its last entry. One line of JSON can hold millions of entries. */
+  let openChars = 0;
   const testHole = createHoleTest();
   const collectGarbage = createInputCollection('full');
   async function* readChunks(): AsyncGenerator<Buffer, void> {
@@ -164,7 +180,15 @@ async function readLog(content: LogContent, origin: WatchedOrigin, signal: Abort
   async function* decodeChunks(): AsyncGenerator<string, void> {
     for await (const chunk of decodeTextStream(readChunks())) {
       if (chunk !== '') endsWithNewline = chunk.endsWith('\n');
-      hasHole = testHole(chunk);
+      if (testHole(chunk)) afterHole = chunk.slice(chunk.lastIndexOf('\0') + 1);
+      else if (afterHole !== undefined && afterHole.length < afterHoleChars) afterHole += chunk;
+      // The zeros that copytruncate leaves at the start can have any length.
+      const counted = afterHole === undefined ? chunk.replaceAll(nulRun, '') : chunk;
+      openChars = chunk.includes('\n') ? 0 : openChars + counted.length;
+      if (openChars > maxLineChars) {
+        failure = createLongLineError();
+        return;
+      }
       origin.onText?.(chunk);
       yield chunk;
     }
@@ -174,7 +198,8 @@ async function readLog(content: LogContent, origin: WatchedOrigin, signal: Abort
   let hasEtcdLine = false;
   let isLastLineCut = false;
   const timeNotes = await readLogEntries(decodeChunks(), origin, (entry) => {
-    hasEtcdLine ||= entry.kind === 'etcd';
+    openChars = 0;
+    hasEtcdLine ||= entry.kind === 'etcd' || isProbeEntry(entry);
     isLastLineCut = entry.kind === 'etcd' && entry.isTruncated === true;
     if (truncated !== undefined) emit(truncated);
     truncated = entry.kind === 'unparsed' && entry.reason === 'cut' ? entry : undefined;
@@ -184,10 +209,14 @@ async function readLog(content: LogContent, origin: WatchedOrigin, signal: Abort
   if (truncated !== undefined && !isBeingWritten) emit(truncated);
   if (isLastLineCut && !endsWithNewline && !isBeingWritten)
     failure ??= new InputError('truncated', 'its last line is truncated');
-  // In a local log, the zeros can be from a power loss long before the period that is read.
-  if (hasHole && hasEtcdLine && !origin.isLocal) failure ??= new InputError('corrupt', zeroedTextReason);
+  if (afterHole !== undefined && hasEtcdLine && isHoleInPeriod(afterHole, origin))
+    failure ??= new InputError('corrupt', zeroedTextReason);
   return { timeNotes, failure };
 }
+
+/** In a local log, the zeros can be from a power loss long before the period that is read. */
+const isHoleInPeriod = (afterHole: string, { isLocal, changedAt = Date.now(), since }: WatchedOrigin): boolean =>
+  !isLocal || (parseLogTime(afterHole.slice(0, afterHoleChars)) ?? changedAt) >= since;
 
 /** Returns undefined for text, and for formats that can contain a log, whose read then fails with advice. */
 function explainNonLog(content: LogContent): string | undefined {

@@ -1,11 +1,13 @@
-import { promisify } from 'node:util';
-import { gunzip } from 'node:zlib';
 import type { EtcdLocation } from '../../collector/discovery/etcd-location.ts';
 import { readJournalPart } from '../../collector/host/read-journal.ts';
 import type { LogPast } from '../../model/sample/past-sample.ts';
 import { toDisposable } from '../../system/disposable.ts';
+import { getErrnoCode } from '../../system/errno.ts';
 import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
-import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
+import { guardedFs, guardRead } from '../../system/guarded-fs/guarded-fs.ts';
+import { InputError } from '../../system/input/input-error.ts';
+import { readInputBytes } from '../../system/input/input-files.ts';
+import { nulRun } from '../../system/input/text.ts';
 import type { LogLine } from '../parse/log-entry.ts';
 import { createEntryReader } from '../parse/read-entries.ts';
 import { findServerLog, getLogLocations, getLogSeries } from './find-logs.ts';
@@ -21,7 +23,7 @@ export type SearchLimits = { readonly budgetMs: number; readonly signal: AbortSi
 type Search = SearchLimits & { readonly phrases: readonly string[]; readonly since: number };
 
 /** These bound the CPU time and the disk reads. */
-const maxSearched = { bytes: 128 * 2 ** 20, matches: 10_000, journalLines: 10_000, unpackedBytes: 32 * 2 ** 20 };
+const maxSearched = { bytes: 128 * 2 ** 20, matches: 10_000, journalLines: 10_000, unpackedMiB: 32 };
 const chunkBytes = 512 * 1024;
 /** A longer line has a request or a stack trace in it. */
 const maxLineBytes = 4096;
@@ -82,6 +84,8 @@ async function* readNewestFirst(paths: readonly string[]): AsyncGenerator<Buffer
     let hasStart = false;
     for await (const chunk of path.endsWith('.gz') ? await readCompressed(path) : readBackward(path)) {
       if (chunk === undefined) return;
+      const holeAt = chunk.includes(0) ? chunk.lastIndexOf(nulRun) : -1;
+      if (holeAt >= 0) return yield chunk.subarray(holeAt + nulRun.length);
       hasStart ||= startPhrases.some((phrase) => chunk.includes(phrase));
       yield chunk;
     }
@@ -93,10 +97,12 @@ const startPhrases = ['starting an etcd server', 'etcd Version:'];
 
 /** The only chunk is undefined if the file is damaged or too large. */
 async function readCompressed(path: string): Promise<readonly (Buffer | undefined)[]> {
-  using file = toDisposable(await guardedFs.open(path));
-  const packed = Buffer.alloc(Math.min((await file.stat()).size, maxSearched.unpackedBytes));
-  await file.read(packed, 0);
-  return [await promisify(gunzip)(packed, { maxOutputLength: maxSearched.unpackedBytes }).catch(() => undefined)];
+  try {
+    return [await readInputBytes(path, maxSearched.unpackedMiB, undefined, (read) => guardRead(path, read))];
+  } catch (error) {
+    if (error instanceof InputError || getErrnoCode(error) === 'EFBIG') return [undefined];
+    throw error;
+  }
 }
 
 /** Yields whole lines, newest chunk first. A chunk is valid until the next one is read. */
@@ -130,23 +136,33 @@ function findLines(chunk: Buffer, phrases: readonly string[]): readonly string[]
 /** The level `info` in each log format. */
 const infoPhrases = ['"info', ' I | ', '\tinfo\t'];
 
+/** A phrase can also be in a key, in another program's line, or in a line that is still being written. */
+const maxInfoCandidates = 20;
+
 /** Returns the time of the last line that etcd logged at the level `info`. */
 function findInfoTime(chunk: Buffer): number | undefined {
-  const lines = infoPhrases.flatMap((phrase) => {
-    const index = chunk.lastIndexOf(phrase);
-    const start = chunk.lastIndexOf('\n', index) + 1;
-    return index < 0 ? [] : chunk.toString('utf8', start, start + maxLineBytes).split('\n', 1);
-  });
-  return readTimes(lines, 'info')
+  const lines: string[] = [];
+  for (const phrase of infoPhrases) {
+    let index = chunk.lastIndexOf(phrase);
+    for (let count = 0; index >= 0 && count < maxInfoCandidates; count += 1) {
+      const start = chunk.lastIndexOf('\n', index) + 1;
+      lines.push(...chunk.toString('utf8', start, start + maxLineBytes).split('\n', 1));
+      index = chunk.subarray(0, start).lastIndexOf(phrase);
+    }
+  }
+  return readTimes(lines.reverse(), 'info')
     .sort((a, b) => a - b)
     .at(-1);
 }
 
 function readTimes(lines: readonly string[], level?: LogLine['level']): number[] {
   const times: number[] = [];
+  const add = (at: number | undefined, lineLevel: LogLine['level'] | undefined) => {
+    if (at !== undefined && (level ?? lineLevel) === lineLevel) times.push(Math.round(at));
+  };
   const reader = createEntryReader({ isLocal: true }, (entry) => {
-    const { at, ...line } = entry.kind === 'etcd' ? entry.line : { at: entry.at, level: undefined };
-    if (at !== undefined && (level ?? line.level) === line.level) times.push(Math.round(at));
+    if (entry.kind === 'etcd') add(entry.line.at, entry.line.level);
+    else add(entry.at, entry.kind === 'other' ? entry.probeLevel : undefined);
   });
   reader.write(`${lines.join('\n')}\n`);
   reader.end();

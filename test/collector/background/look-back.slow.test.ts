@@ -9,6 +9,7 @@ import { encodeMessage } from '../../../lab/clients/protobuf.ts';
 import { encodeWal, type WalRecordSpec } from '../../../lab/files/write-wal.ts';
 import { parseLogEvents, readLogPast } from '../../../src/collector/background/read-log-past.ts';
 import { readWalPast } from '../../../src/collector/background/read-wal-past.ts';
+import { ownServerName } from '../../../src/collector/transport/server-name.ts';
 import { derivePast } from '../../../src/model/history/past/past.ts';
 import { sumBy } from '../../../src/util/math.ts';
 import { diagnoseLogs, makeTempDirectory } from '../../diagnostics/log-files.ts';
@@ -78,6 +79,18 @@ describe('the log', () => {
     const warning = toLine(20, 'slow fdatasync', { level: 'warn', took: '2s' });
     expect((await read(toElection(50) + warning)).infoAt).toBe(now - 50_000);
     expect((await read(warning)).infoAt).toBe(0);
+  });
+
+  test.each([
+    ['etcdoc caused it', toLine(30, 'rejected connection', { 'server-name': ownServerName })],
+    ['a later warning has the word', toLine(30, 'compacted') + toLine(20, 'slow', { level: 'warn', key: 'info' })],
+  ])('counts its last info line although %s', async (_, lines) => {
+    expect(await read(lines)).toEqual({ from: now - 30_000, infoAt: now - 30_000, events: [] });
+  });
+
+  test('reaches back only to a hole', async () => {
+    const { from, events } = await read(`${toElection(500)}${'\0'.repeat(4096)}${toElection(100)}`);
+    expect([from, events.length]).toEqual([now - 100_000, 1]);
   });
 
   test('gives an outage the length that diagnose logs gives it', async () => {
