@@ -6,6 +6,7 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import * as fc from 'fast-check';
 import { pack } from 'tar-stream';
 import { describe, expect, test } from 'vitest';
+import { createArchive } from '../../lab/files/file-formats.ts';
 import { makeHealthyView } from '../../lab/samples/views.ts';
 import { verifyBackup } from '../../src/diagnostics/backup/verify-backup.ts';
 import { diagnoseOfflineObject } from '../../src/diagnostics/object/object.ts';
@@ -22,7 +23,7 @@ const save = (name: string, content: string | Buffer): string => join(makeTempDi
 describe('a snapshot or database', () => {
   const key = '/registry/configmaps/shop/web';
   const value = '{"apiVersion":"v1","kind":"ConfigMap","metadata":{"name":"web"}}';
-  const database = encodeBolt({ ...defaultBuckets, key: makeKeyBucket([{ key, value }]) });
+  const database = encodeBolt({ ...defaultBuckets, key: makeKeyBucket([{ key, value }]) }, { isSnapshot: true });
   const snapshot = Buffer.concat([database, createHash('sha256').update(database).digest()]);
   /** bbolt grows its file ahead of its pages. */
   const memberFile = Buffer.concat([database, Buffer.alloc(8192)]);
@@ -71,6 +72,24 @@ describe('a snapshot or database', () => {
     );
   });
 
+  test('is unverified if it is a snapshot that was cut or padded to whole pages', async () => {
+    const padded = Buffer.concat([snapshot], database.length + 4096);
+    for (const bytes of [database, padded, gzipSync(database), gzipSync(padded)])
+      expect(await readEverywhere(bytes)).toMatchObject({
+        exitCode: 3,
+        hasAllKeys: false,
+        backup: 'unread',
+        object: 'unknown',
+      });
+  });
+
+  test('is a usable backup, but not OK, if its file has unread bytes', async () => {
+    const tar = createArchive('tar', { 'backup.db': snapshot });
+    const withHole = Buffer.concat([tar, createArchive('tar', { notes: 'x' })]);
+    for (const bytes of [Buffer.concat([gzipSync(snapshot), Buffer.alloc(512), gzipSync('x')]), withHole])
+      expect(await readEverywhere(bytes)).toMatchObject({ exitCode: 3, hasAllKeys: false, backup: 'whole' });
+  });
+
   test('is damaged with a wrong checksum', async () => {
     const changed = Buffer.from(snapshot);
     changed.write('"wet"', changed.indexOf('"web"'));
@@ -88,8 +107,15 @@ describe('other input', async () => {
     .toString()
     .split(/(?<=\n)/);
   const recording = lines.slice(0, 16).join('');
+  const shapes = lines.filter((line) => line.startsWith('{"shape"'));
+  const samples = lines.filter((line) => line.startsWith('{"sample"'));
   const makePart = (part: number) =>
-    `${JSON.stringify({ ...JSON.parse(lines[0] ?? ''), run: 1, part })}\n${lines.slice(1, 16).join('')}`;
+    [
+      `${JSON.stringify({ ...JSON.parse(lines[0] ?? ''), run: 1, part })}\n`,
+      ...shapes,
+      ...samples.slice(4 * part - 4, 4 * part),
+    ].join('');
+  const zeros = Buffer.alloc(4096);
   const archive = pack();
   archive.entry({ name: 'etcd.log' }, log);
   archive.finalize();
@@ -102,11 +128,35 @@ describe('other input', async () => {
     ['saved output that ends inside a line', health.trim(), health.slice(0, health.lastIndexOf('healthy'))],
     ['a tar archive that ends after a file', tar, tar.subarray(0, -1024)],
     ['a recording that ends inside a line', recording.trim(), recording.slice(0, -50)],
+    [
+      'a compressed log with a hole',
+      Buffer.concat([gzipSync(log), zeros]),
+      Buffer.concat([gzipSync(log), zeros, gzipSync(log)]),
+    ],
+    ['a recording that lacks a part', makePart(1) + makePart(2), makePart(1) + makePart(3)],
+    ['a recording that is joined to itself', recording, recording + recording],
     ['a truncated compressed recording', gzipSync(recording), gzipSync(recording).subarray(0, -50)],
   ])('is unknown if it is %s', async (_, whole, incomplete) => {
     expect((await inspect(save('input', whole))).exitCode).toBe(0);
     const { exitCode, parts } = await inspect(save('input', incomplete));
     expect([exitCode, parts.length]).toEqual([3, 1]);
+  });
+
+  test('is unknown if it is a table that was cut between lines', async () => {
+    const border = '+----------------------+--------+------+-------+\n';
+    const rows = [1, 2, 3].map((host) => `| http://10.0.0.${host}:2379 |   true |  2ms |       |\n`);
+    const table = [border, '|       ENDPOINT       | HEALTH | TOOK | ERROR |\n', border, ...rows, border];
+    const inspectText = async (text: string) => (await inspect(save('input', text))).exitCode;
+    expect(await inspectText(table.join('').repeat(2))).toBe(0);
+    for (let count = 3; count < table.length; count += 1)
+      for (const rest of ['', table.join('')]) expect(await inspectText(table.slice(0, count).join('') + rest)).toBe(3);
+  });
+
+  test('is unknown if an earlier file of a recording is damaged', async () => {
+    const inspectParts = (first: string) =>
+      inspect(makeTempDirectory({ 'night.ndjson.1': first, 'night.ndjson.2': makePart(2) }));
+    expect((await inspectParts(makePart(1))).exitCode).toBe(0);
+    expect((await inspectParts(zeroSecondLine(makePart(1)))).exitCode).toBe(3);
   });
 
   test('is unknown if a file of a recording is missing', async () => {

@@ -154,7 +154,7 @@ describe('an archive', () => {
   test('of a data directory reports that the WAL was not inspected', async () => {
     const cwd = makeDataDirectory(join(folder, 'cp-1'), { applied: 20 });
     const { headline, said } = await assessBytes(execFileSync('tar', ['-cz', '.'], { cwd }));
-    expect(headline).toBe('This database is intact: 20 keys at revision 20.');
+    expect(headline).toBe('This database has intact pages: 20 keys at revision 20, no checksum.');
     expect(said).toContain('it is unknown whether a member can start from it');
   });
 });

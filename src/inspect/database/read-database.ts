@@ -47,6 +47,7 @@ export async function scanDatabase(
     pageBytes: meta.pageBytes,
     usedBytes: bolt.usedBytes(),
     checksum,
+    ...(checksum === 'none' && bolt.lacksChecksum() && { isChecksumLost: true }),
     metas,
     faults: bolt.faults(),
     changed: bolt.hasChanged(),
@@ -60,7 +61,16 @@ function* readPages(bolt: BoltFile, visitBucket: Parameters<BoltFile['read']>[0]
 
 type DatabaseContent = Omit<
   DatabaseSummary,
-  'fileBytes' | 'neededBytes' | 'pageBytes' | 'usedBytes' | 'checksum' | 'metas' | 'faults' | 'lock' | 'changed'
+  | 'fileBytes'
+  | 'neededBytes'
+  | 'pageBytes'
+  | 'usedBytes'
+  | 'checksum'
+  | 'isChecksumLost'
+  | 'metas'
+  | 'faults'
+  | 'lock'
+  | 'changed'
 >;
 
 /** Accumulates the entries of all buckets. The hash depends on their order. */

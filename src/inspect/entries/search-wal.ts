@@ -60,6 +60,7 @@ export function createWalSearch(
   // Only earlier entries show which keys have leases.
   const skipBelow = leases === undefined ? (filter.fromIndex ?? 0) - leadInEntries : 0;
   let isPartial = false;
+  let lacksStart = false;
   let lastEmitted = 0;
   /** Whether no later entry can match, and all matches have their times. */
   const isPastRange = () =>
@@ -99,6 +100,7 @@ export function createWalSearch(
       return;
     }
     commitBuffer.flush();
+    lacksStart = !wal.isExcerpt && files.length === allFiles.length && canStop && commitBuffer.lacksStart();
     flushUntimed(Math.max(readWalMtime({ directory, files }), (clock.now() ?? 0) + timeResolutionMs));
     yield matches.splice(0);
   }
@@ -153,6 +155,7 @@ export function createWalSearch(
     /** Describes the part of the existing WAL that has been read. */
     getCoverage: (): WalCoverage => ({
       isPartial,
+      lacksStart,
       olderLeases: 0,
       hasTooManyLeasedKeys: false,
       ...commitBuffer.getCoverage(),
@@ -233,6 +236,8 @@ function createCommitBuffer(options: DecodeOptions, skipBelow: number, emit: (en
   return {
     visitor,
     hasBreakIn: (file: string | undefined): boolean => broken > 0 && file === lastBrokenFile,
+    /** etcd purges a file only after a snapshot, whose record is in a later file. */
+    lacksStart: (): boolean => isUncoveredGap((first ?? 1) - 1, [snapshotIndex]),
     /** Emits the remaining entries at the end of the WAL. */
     flush: (): void => emitUpTo(Number.POSITIVE_INFINITY),
     getCoverage: (): Pick<WalCoverage, 'first' | 'last' | 'missing' | 'broken'> => ({

@@ -4,13 +4,13 @@ import { type BoltFile, readBoltFile } from '../../collector/etcd-files/bolt/bol
 import { readRevision, readStoredKey } from '../../collector/etcd-files/database-entries.ts';
 import { getDatabaseBytes } from '../../collector/etcd-files/snapshot-checksum.ts';
 import { openRegularFile } from '../../system/guarded-fs/direct-calls.ts';
-import { type FileFix, InputError } from '../../system/input/input-error.ts';
+import { InputError } from '../../system/input/input-error.ts';
 import { runInSlices } from '../../system/slices.ts';
-import { UsageError } from '../../text/errors.ts';
+import { toUsageError, UsageError } from '../../text/errors.ts';
 import { formatBytes } from '../../util/format.ts';
 import { verifyChecksum } from '../database/read-database.ts';
 import { type ArchiveInfo, listArchiveNotes, summarizeNames } from '../model/archive.ts';
-import { assessOutline } from '../model/assess-database.ts';
+import { assessOutline, lostChecksumText } from '../model/assess-database.ts';
 import type { DatabaseOutline } from '../model/database.ts';
 import { detectForeignFile } from '../snapshot/read-snapshot.ts';
 import { formatSnapshotFailure } from '../snapshot/snapshot-failure.ts';
@@ -58,16 +58,10 @@ export async function openDatabase(path: string, options: OpenOptions): Promise<
   return { bolt, getProblem: () => describeReadProblem(bolt, path, outline), [Symbol.dispose]: close };
 }
 
-/** The cause keeps the command apart from the reason, so that a report can print it as a step. */
-function createFixableError(reason: string, fix: FileFix): UsageError {
-  const cause = new InputError('refused', reason, fix);
-  return Object.assign(new UsageError(cause.message), { cause });
-}
-
 async function openCompressed(path: string, options: UnpackOptions): Promise<OpenedDatabase> {
   const onTooLarge = (bytes: number, command: string): never => {
     const reason = `the snapshot in it is ${formatBytes(bytes)}, too large to hold in memory`;
-    throw createFixableError(`${path}: ${reason}`, { where: 'unpack it first', command });
+    throw new InputError('refused', `${path}: ${reason}`, { where: 'unpack it first', command });
   };
   const { snapshot, packed } = await unpackSnapshot(path, { ...options, onTooLarge });
   if (packed !== undefined && packed.others.length > 0) {
@@ -75,13 +69,14 @@ async function openCompressed(path: string, options: UnpackOptions): Promise<Ope
     const where = 'unpack the one that you need first';
     throw packed.unpack === undefined
       ? new UsageError(path, reason, where)
-      : createFixableError(`${path}: ${reason}`, { where, command: packed.unpack });
+      : toUsageError(new InputError('refused', `${path}: ${reason}`, { where, command: packed.unpack }));
   }
   if ('state' in snapshot) {
     const [step] = snapshot.steps;
-    if (typeof step !== 'object' || step.where === undefined)
-      throw new UsageError(path, formatSnapshotFailure(snapshot));
-    throw createFixableError(`${path}: ${snapshot.text}`, { ...step, where: step.where });
+    const fix = typeof step === 'object' && step.where !== undefined ? { ...step, where: step.where } : undefined;
+    const reason = `${path}: ${fix ? snapshot.text : formatSnapshotFailure(snapshot)}`;
+    const error = new InputError(snapshot.state === 'damaged' ? 'corrupt' : 'refused', reason, fix);
+    throw snapshot.state === 'other' ? toUsageError(error) : error;
   }
   const { bolt, outline } = snapshot;
   return { bolt, getProblem: () => describeReadProblem(bolt, path, outline, packed), [Symbol.dispose]: () => {} };
@@ -96,7 +91,10 @@ function describeReadProblem(
   if (bolt.hasChanged())
     return `a running etcd wrote to ${path} meanwhile: take a snapshot (etcdoc snapshot FILE) and read that`;
   const isDamaged = assessOutline(outline, listArchiveNotes(packed, outline), undefined).level === 'critical';
-  return isDamaged || bolt.faults().count > 0 ? `${path} is damaged: run etcdoc inspect for details` : undefined;
+  if (isDamaged || bolt.faults().count > 0) return `${path} is damaged: run etcdoc inspect for details`;
+  if (outline.checksum === 'none' && bolt.lacksChecksum()) return `${path} ${lostChecksumText}`;
+  const unread = packed?.fault ?? packed?.unverified;
+  return unread && `${path} was not fully verified: ${unread}`;
 }
 
 /**

@@ -5,6 +5,8 @@ import { applyFileRules, type FileAssessment, type FileNote, type FileRule, getN
 import { type DatabaseOutline, type DatabaseSummary, describeFileLock, describeSizeFault } from './database.ts';
 import { damagedSnapshotSteps } from './remedies.ts';
 
+export const lostChecksumText = 'was truncated or padded, so its checksum cannot be verified';
+
 /** Assesses whether a database or snapshot is intact. `archiveNotes` concern the file that contains it. */
 export function assessDatabase(database: DatabaseSummary, archiveNotes: readonly FileNote[] = []): FileAssessment {
   const notes = sortBySeverity([...archiveNotes, ...applyFileRules(rules, database)]);
@@ -15,8 +17,10 @@ export function assessDatabase(database: DatabaseSummary, archiveNotes: readonly
     return { level, headline: `This ${noun} is damaged. ${describeContent(database)} can still be read.`, notes };
   const content = `${describeContent(database)} at revision ${formatInteger(database.revision)}`;
   if (database.changed) return { level: 'unknown', headline: `This database is in use: about ${content}.`, notes };
-  const checksum = isSnapshot ? ', checksum verified' : '';
-  return { level, headline: `This ${noun} is intact: ${content}${checksum}.`, notes };
+  if (isSnapshot) return { level, headline: `This snapshot is intact: ${content}, checksum verified.`, notes };
+  if (database.isChecksumLost)
+    return { level: 'unknown', headline: `This snapshot ${lostChecksumText}. Its pages have ${content}.`, notes };
+  return { level, headline: `This database has intact pages: ${content}, no checksum.`, notes };
 }
 
 /** Assesses a database that was only streamed. `unpack` is the command that extracts it to a plain file. */

@@ -44,6 +44,8 @@ export type DatabaseSummary = {
   /** The size of the pages in use. Defragmentation frees the others. */
   readonly usedBytes: number;
   readonly checksum: Checksum;
+  /** Set for a snapshot from the API that does not end with its checksum. */
+  readonly isChecksumLost?: true | undefined;
   /** How many of the two meta pages are valid. etcd needs one. */
   readonly metas: number;
   readonly faults: PageErrors;

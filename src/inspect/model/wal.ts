@@ -150,6 +150,8 @@ export type WalCoverage = {
   readonly to?: number | undefined;
   /** Entries outside the searched range were skipped. */
   readonly isPartial: boolean;
+  /** The whole WAL was read, and no snapshot covers the entries before it. */
+  readonly lacksStart: boolean;
   /** The number of missing entries in that range. `broken` counts the breaks that can hide entries. */
   readonly missing: number;
   readonly broken: number;

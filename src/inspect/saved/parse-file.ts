@@ -11,8 +11,10 @@ import {
   type SavedText,
 } from './detect.ts';
 import { guessWrapWidths, joinPastedRows, type PastedLine, stripRowPrefixes } from './join-rows.ts';
+import { isBorderLine } from './line-kinds.ts';
 import { type FoundRecord, isEmptyAlarmList, parsePastedLines } from './parse-lines.ts';
 import { parseSavedPages } from './parse-pages.ts';
+import { hasTableBars, parseEtcdTableHeader } from './parse-table.ts';
 import type { LocatedRecord, SavedRecord } from './records.ts';
 import { type PastedRow, selectRows } from './select-rows.ts';
 
@@ -43,6 +45,7 @@ function parseSavedFile({ name, entry, text, firstLine }: SavedText, budget: Bud
   if (!hasFailure && lines.some((line) => line.text === 'Error: unhealthy cluster' && !line.isLog))
     records.push(locateGap('etcdctl reported an unhealthy cluster, but that endpoint is missing'));
   if (endsInCutRow(lines)) records.push(locateGap('its last line is truncated'));
+  if (hasOpenTable(lines)) records.push(locateGap('a table is truncated before its bottom border'));
   const hasOutput = records.some(({ kind }) => kind !== 'client-error');
   if (!isComplete || (rest !== '' && (hasOutput || hasOutputMarker(rest))))
     return [...records, locateGap('it has too many lines to read in full')];
@@ -61,6 +64,22 @@ function endsInCutRow(lines: readonly PastedLine[]): boolean {
   if (row === undefined || !last?.text || last.isLog || !row.text.startsWith(last.text.slice(0, 4))) return false;
   const countRecords = (line: PastedLine) => [...parsePastedLines([line], '')].length;
   return countRecords(row) > 0 && countRecords(last) === 0;
+}
+
+/** Whether a table has etcdctl's border below its header, but none below its rows. Markdown has other borders. */
+function hasOpenTable(lines: readonly PastedLine[]): boolean {
+  const tableLines = lines.filter(({ text }) => isBorderLine(text) || hasTableBars(text));
+  return Map.groupBy(tableLines, ({ writer }) => writer)
+    .values()
+    .some((own) => openTable.test(own.map(classifyTableLine).join('')));
+}
+
+/** A header, a border and rows, followed by the end or by the next table's top border and header. */
+const openTable = /H\+r*(?:$|\+?H)/;
+
+function classifyTableLine({ text }: PastedLine): 'H' | '+' | 'r' {
+  if (isBorderLine(text) && !/^[|:-]/.test(text)) return '+';
+  return parseEtcdTableHeader(text) === undefined ? 'r' : 'H';
 }
 
 type Reading = {

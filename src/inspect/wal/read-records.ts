@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { WalRecord } from '../../collector/etcd-files/record-parser.ts';
 import {
@@ -61,17 +62,20 @@ export function* readWalFiles(
     const offset = file.getOffset();
     // etcd writes the header of a file before it gives the file its name.
     if (offset === 0 && !hasBreak) onCorrupt(0, 'empty');
-    else if (isLast && last !== undefined && isCutOff(file, isExcerpt)) onCorrupt(offset, 'cut');
+    else if (isLast && last !== undefined && isCutOff(file, path, isExcerpt)) onCorrupt(offset, 'cut');
     previous = last && { name, offset, crc: last.crc };
     bytes += offset;
   }
   return bytes;
 }
 
-/** Whether the file ends inside a record's length or padding, or is full, so that another one should follow. */
-function isCutOff(file: WalFile, isExcerpt: boolean): boolean {
+/** Whether the file lacks its preallocated space, or is full, so that another one should follow. */
+function isCutOff(file: WalFile, path: string, isExcerpt: boolean): boolean {
   const freeBytes = file.getSize() - file.getOffset();
-  return freeBytes === 0 ? !isExcerpt && file.getOffset() >= walSegmentBytes : freeBytes < 8;
+  if (freeBytes > 0) return freeBytes < 8;
+  if (file.getOffset() >= walSegmentBytes) return !isExcerpt;
+  // To repair a torn write, etcd truncates the file and keeps the original under this name.
+  return !existsSync(`${path}.broken`);
 }
 
 /** `next` is the offset of the first record after a hole. */

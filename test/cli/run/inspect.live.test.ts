@@ -179,7 +179,7 @@ describe('a bad file', () => {
     ['empty.txt', 3, 'UNKNOWN  The input is empty.'],
     ['nothing', 3, 'UNKNOWN  The input has no etcd log, saved output, recording or etcd data.'],
     ['notes.txt', 3, 'UNKNOWN  Nothing about etcd was found in it: it is a text file.'],
-    ['backup.db.gz', 0, 'OK  This database is intact: 60 keys at revision 60.'],
+    ['backup.db.gz', 0, 'OK  This database has intact pages: 60 keys at revision 60, no checksum.'],
     ['state.db', 3, 'UNKNOWN  Nothing about etcd was found in it: it is an SQLite database, which K3s'],
     ['/dev/zero', 3, 'UNKNOWN  It cannot be read: it is not a regular file.'],
   ])('%s', async (path, code, first) => {

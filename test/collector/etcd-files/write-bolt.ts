@@ -7,6 +7,8 @@ type BoltOptions = {
   readonly perPage?: number;
   /** The page IDs in the freelist. By default no freelist is written, as in etcd. */
   readonly free?: readonly number[];
+  /** Puts the newer meta page first, as etcd's snapshot API does. */
+  readonly isSnapshot?: boolean;
 };
 
 type Element = { readonly key: Buffer; readonly value: Buffer; readonly page?: number; readonly isBucket?: boolean };
@@ -16,7 +18,10 @@ const flags = { branch: 1, leaf: 2, freelist: 16 } as const;
 /**
  * Encodes a bbolt database. Buckets with up to two entries are inlined in the root page, as small buckets are in bbolt.
  */
-export function encodeBolt(buckets: BoltBuckets, { pageBytes = 4096, perPage = 8, free }: BoltOptions = {}): Buffer {
+export function encodeBolt(
+  buckets: BoltBuckets,
+  { pageBytes = 4096, perPage = 8, free, isSnapshot }: BoltOptions = {},
+): Buffer {
   const pages: Buffer[] = [];
   /** Pages 0 and 1 are the meta pages. */
   let nextPageId = 2;
@@ -64,7 +69,7 @@ export function encodeBolt(buckets: BoltBuckets, { pageBytes = 4096, perPage = 8
           free.map((page) => ({ key: Buffer.alloc(0), value: Buffer.alloc(0), page })),
         );
   const metas = [0, 1].map((id) =>
-    encodeMetaPage({ id, pageBytes, root, freelist, pages: nextPageId, transaction: 10 + id }),
+    encodeMetaPage({ id, pageBytes, root, freelist, pages: nextPageId, transaction: isSnapshot ? 11 - id : 10 + id }),
   );
   return Buffer.concat([...metas, ...pages]);
 }

@@ -39,7 +39,8 @@ async function judge(directory: string) {
   const search = createWalSearch({ directory, files }, {}, await findWalCluster(directory, files), () => {});
   const last = (await Array.fromAsync(search.readPast())).flat().at(-1)?.index;
   const { level } = assessWal(await readWal(directory, files));
-  return { level, isComplete: search.getCoverage().broken === 0, last };
+  const { broken, lacksStart } = search.getCoverage();
+  return { level, isComplete: broken === 0 && !lacksStart, last };
 }
 
 const share = fc.nat(999).map((count) => count / 1000);
@@ -116,10 +117,11 @@ test('a WAL that lacks its first file needs a snapshot', async () => {
   const assessStart = async (records: readonly WalRecordSpec[]) => {
     const { directory, paths } = makeWal([makeWrites(1), records]);
     rmSync(paths[0] ?? '');
-    return [(await inspect(directory)).level, (await inspect(paths[1] ?? '')).level];
+    const { isComplete } = await judge(directory);
+    return [(await inspect(directory)).level, (await inspect(paths[1] ?? '')).level, isComplete];
   };
-  expect(await assessStart(makeWrites(11))).toEqual(['critical', 'ok']);
-  expect(await assessStart([...makeWrites(11), { snapshot: 15 }])).toEqual(['ok', 'ok']);
+  expect(await assessStart(makeWrites(11))).toEqual(['critical', 'ok', false]);
+  expect(await assessStart([...makeWrites(11), { snapshot: 15 }])).toEqual(['ok', 'ok', true]);
 });
 
 test("free space, a torn last write and a leader's snapshot are not damage", async () => {
@@ -138,6 +140,21 @@ test('what a crash and lost data can both leave is unknown', async () => {
   });
   for (const { directory } of [cut, batch])
     expect(await judge(directory)).toMatchObject({ level: 'unknown', isComplete: false });
+});
+
+test('a last file that is cut anywhere is not intact, unless etcd has repaired it', async () => {
+  await fc.assert(
+    fc.property(share, fc.boolean(), async (place, isAligned) => {
+      const { directory, change } = makeWal();
+      change(2, (bytes, end) => bytes.subarray(0, isAligned ? findRecordStart(bytes, place * end) : place * end));
+      expect(await judge(directory)).toMatchObject({ level: expect.not.stringMatching('ok'), isComplete: false });
+    }),
+    { numRuns: 20 },
+  );
+  const { directory, paths, change } = makeWal();
+  change(2, (bytes, end) => bytes.subarray(0, end));
+  writeFileSync(`${paths[2]}.broken`, '');
+  expect((await inspect(directory)).exitCode).toBe(0);
 });
 
 test('records that etcd appends during the read are not a hole', () => {

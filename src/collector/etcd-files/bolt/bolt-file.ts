@@ -1,4 +1,5 @@
-import { type BoltMeta, maxMetaBytes, pageHeaderBytes, readMetas, readUint64 } from './meta.ts';
+import { isDeepStrictEqual } from 'node:util';
+import { type BoltMeta, maxMetaBytes, pageHeaderBytes, readMeta, readMetas, readUint64 } from './meta.ts';
 import { type BoltPage, type BoltPages, type BoltSource, openPages, readBoltSource } from './pages.ts';
 
 /** Returns the visitor for a bucket's entries. The buffers are only valid during each call. */
@@ -17,6 +18,8 @@ export function readBoltFile(source: BoltSource, bytes: number) {
     meta,
     /** How many of the two meta pages are valid. */
     metas: metas.length,
+    /** Whether this is a snapshot from the API that was cut or padded to whole pages, if it has no checksum. */
+    lacksChecksum: () => lacksChecksum(source, meta, bytes),
     /** Visits every bucket in key order, and yields after each page. Call it only once. */
     read: (visit: VisitBucket) => readAll(pages, meta, visit),
     /** Reads only a few pages. Returns undefined if the bucket is empty or unreadable. */
@@ -37,6 +40,20 @@ export function readBoltFile(source: BoltSource, bytes: number) {
 function readMetaRegion(source: BoltSource): Buffer {
   const head = Buffer.alloc(maxMetaBytes);
   return head.subarray(0, readBoltSource(source, head, maxMetaBytes, 0));
+}
+
+/**
+ * A snapshot has the same meta twice, the older one second, and its checksum follows its last page. A database that
+ * bbolt has grown has zeros there, or a page of an unfinished transaction.
+ */
+function lacksChecksum(source: BoltSource, { pageBytes, pageCount }: BoltMeta, bytes: number): boolean {
+  const head = readMetaRegion(source);
+  const [first, second] = [readMeta(head, 0), readMeta(head, pageBytes)];
+  if (first === undefined || !isDeepStrictEqual(second, { ...first, txId: first.txId - 1 })) return false;
+  if (bytes <= pageCount * pageBytes) return bytes === pageCount * pageBytes;
+  const pageId = Buffer.alloc(8);
+  readBoltSource(source, pageId, pageId.length, pageCount * pageBytes);
+  return ![0, pageCount].includes(readUint64(pageId, 0));
 }
 
 type Bucket = { readonly name: string; readonly root: number; readonly inline: Buffer };

@@ -53,7 +53,7 @@ export function hasBoltPages(head: Buffer): boolean {
   });
 }
 
-function readMeta(head: Buffer, offset: number): BoltMeta | undefined {
+export function readMeta(head: Buffer, offset: number): BoltMeta | undefined {
   const meta = head.subarray(offset + pageHeaderBytes, offset + pageHeaderBytes + checkedBytes + 8);
   if (meta.length < checkedBytes + 8 || meta.readUInt32LE(0) !== magic || meta.readUInt32LE(4) !== version)
     return undefined;
