@@ -177,14 +177,17 @@ async function readLog(content: LogContent, origin: WatchedOrigin, signal: Abort
       failure = error;
     }
   }
+  function scanChunk(chunk: string): void {
+    if (testHole(chunk)) afterHole = chunk.slice(chunk.lastIndexOf('\0') + 1);
+    else if (afterHole !== undefined && afterHole.length < afterHoleChars) afterHole += chunk;
+    if (chunk.includes('\n')) openChars = 0;
+    // The zeros that copytruncate leaves at the start can have any length.
+    else openChars += (afterHole === undefined ? chunk.replaceAll(nulRun, '') : chunk).length;
+  }
   async function* decodeChunks(): AsyncGenerator<string, void> {
     for await (const chunk of decodeTextStream(readChunks())) {
       if (chunk !== '') endsWithNewline = chunk.endsWith('\n');
-      if (testHole(chunk)) afterHole = chunk.slice(chunk.lastIndexOf('\0') + 1);
-      else if (afterHole !== undefined && afterHole.length < afterHoleChars) afterHole += chunk;
-      // The zeros that copytruncate leaves at the start can have any length.
-      const counted = afterHole === undefined ? chunk.replaceAll(nulRun, '') : chunk;
-      openChars = chunk.includes('\n') ? 0 : openChars + counted.length;
+      scanChunk(chunk);
       if (openChars > maxLineChars) {
         failure = createLongLineError();
         return;
