@@ -9,6 +9,7 @@ import { compressors, compressWith, createArchive } from '../../../lab/files/fil
 import { decompressWith } from '../../../src/system/input/decompress.ts';
 import { describeFileError, InputError } from '../../../src/system/input/input-error.ts';
 import { openInputFiles } from '../../../src/system/input/input-files.ts';
+import { inputChunkBytes } from '../../../src/system/input/open-file.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-contents-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -61,7 +62,7 @@ test.each(compressors)('truncated %s is not treated as complete', async (program
 
 test.each(compressors)('%s with a changed byte is reported as corrupt', async (program) => {
   const packed = compressWith(program, text);
-  packed.fill(0x55, 5000, 5010);
+  packed.fill(0x55, packed.length - 1000, packed.length - 990);
   expect((await read(packed))[0]?.fault).toBe('corrupt');
 });
 
@@ -102,6 +103,13 @@ test.each(compressors)('reports bytes after the end of %s data', async (program)
     expect((await read(Buffer.concat([packed, Buffer.from(rest)])))[0]?.fault).toBeDefined();
 });
 
+test.each(['gzip', 'zstd'] as const)('%s data can end exactly at the end of a chunk', async (program) => {
+  for (const length of [0, inputChunkBytes, 3 * inputChunkBytes])
+    expect(await read(compressWith(program, 'x'.repeat(length)))).toEqual([
+      { name: 'FILE', packing: program, text: 'x'.repeat(length) },
+    ]);
+});
+
 test('accepts the padding that a format allows', async () => {
   const tar = createArchive('tar', { a: text });
   const skippable = Buffer.from('5e2a4d1802000000abcd', 'hex');
@@ -119,6 +127,7 @@ test('accepts the padding that a format allows', async () => {
 test.each([
   ['a long zstd window', () => execFileSync('zstd', ['--long=28'], { input: text }), /over 128 MiB.*--long=31/],
   ['a zstd dictionary', () => Buffer.from('28b52ffd210703190000616161', 'hex'), /dictionary/],
+  ['a zstd dictionary without an ID', packWithRawDictionary, /dictionary/],
   ['another zip method', () => createArchive('zip', { a: text }, ['-Z', 'bzip2']), /unsupported/],
   ['a padded zip', () => Buffer.concat([createArchive('zip', { a: text }), Buffer.alloc(100)]), /unzip/],
   ['joined zip archives', () => Buffer.concat([1, 2].map(() => createArchive('zip', { a: text }))), /does not list/],
@@ -129,6 +138,11 @@ test.each([
   expect(new Set(failures.map(({ fault }) => fault))).toEqual(new Set(['refused']));
   expect(failures[0]?.why).toMatch(why);
 });
+
+function packWithRawDictionary(): Buffer {
+  writeFileSync(path, text);
+  return execFileSync('zstd', ['-D', path], { input: text.slice(-5000) });
+}
 
 function createSparseArchive(format: string): Buffer {
   const fd = openSync(join(directory, 'sparse'), 'w');
