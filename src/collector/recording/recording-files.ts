@@ -78,6 +78,8 @@ async function findParts(path: string, onGap?: OnRecordingGap): Promise<readonly
   const earlier: PartLocation[] = [];
   for (const file of await listRotatedFiles(await realpath(path))) {
     const found = await listEntries(file).catch(() => []);
+    if (part > 1 && found.every(({ header }) => header === undefined))
+      onGap?.(`${file}: it cannot be read, so a part of the recording can be missing`);
     earlier.push(...found.filter(({ header }) => header?.run === run && (header.part ?? part) < part));
   }
   return sortParts([...earlier, current]);

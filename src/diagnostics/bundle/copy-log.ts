@@ -81,7 +81,7 @@ async function* copyServerLog(context: HostContext, add: AddLine): AsyncGenerato
   const isJournal = sources.some(({ bytes }) => bytes === undefined);
   let count = 0;
   let hasOlder = false;
-  const { failures } = yield* readLogSources(sources, { signal }, ({ name }) => {
+  const { failures } = yield* readLogSources(sources, { signal, since }, ({ name }) => {
     const format = createRecordFormatter(name, location);
     const file = /\/(etcd\/\d+\.log)[^/]*$/.exec(name)?.[1] ?? bundleFiles.log;
     let at: number | undefined;

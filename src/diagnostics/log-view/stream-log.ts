@@ -42,7 +42,7 @@ export async function* streamLog(
   const { sources, limitNote } = await runDeferredReads(() => findServerLog(locations, location, from, tail));
   let hasOlder = false;
   const { failures } = await runToEnd(
-    readLogSources(sources, { signal }, ({ name }) =>
+    readLogSources(sources, { signal, since: from }, ({ name }) =>
       withTimes(from, (entry, at) => {
         hasOlder ||= at < from;
         if (at >= from && at < handoverAt) onEntry(entry, at, name);

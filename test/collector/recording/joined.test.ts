@@ -44,3 +44,11 @@ test('a clock step within a run needs no evidence', async () => {
   const run = samples.slice(0, 4).map((sample, index) => ({ ...sample, at: sample.at - index * hourMs, members: [] }));
   expect(await readJoined(run)).toEqual({ length: 4, gaps: [] });
 });
+
+test('an oldest rotated file that cannot be read is a gap', async () => {
+  const newest = formatRun(samples).replace('"part":1', '"part":2');
+  const path = join(makeTempDirectory({ night: newest, 'night.1': 'damaged' }), 'night');
+  const gaps: string[] = [];
+  const read = await Array.fromAsync(readSamples(path, undefined, (text) => gaps.push(text)));
+  expect([read.length, gaps]).toEqual([samples.length, [expect.stringContaining('night.1: it cannot be read')]]);
+});

@@ -169,6 +169,12 @@ test('a long log is cut to its end', async () => {
   ]);
 });
 
+test('a hole in the period makes the copy incomplete', async () => {
+  const line = `${JSON.stringify({ level: 'warn', ts: new Date().toISOString(), caller: 'a/b.go:1', msg: 'slow fdatasync' })}\n`;
+  const result = await runOnHost(logCopier, { 'etcd.log': line + '\0'.repeat(4096) + line }, inFile);
+  expect(result).toMatchObject({ isIncomplete: true, notes: [expect.stringContaining('zeroed')] });
+});
+
 test('a missing log is explained', async () => {
   const { verdict, summary } = await runOnHost(logCopier, {}, inFile);
   expect([verdict, summary]).toEqual(['unknown', expect.stringContaining('Searched /etcd.log')]);
