@@ -35,6 +35,7 @@ data:
       checks:
         # This daemon cannot see cordons, so it waits for an ordinary restart of its etcd to finish.
         member-down: { for: 2m }
+        endpoint-down: { for: 2m }
         stale: { for: 2m }
 ---
 # Prometheus discovers each pod through this headless Service, including pods that are not ready.

@@ -19,10 +19,13 @@ export type MutableDaemonState = { -readonly [K in keyof DaemonState]: DaemonSta
 /** Builds the state of a daemon that has just derived `view`. Without a view, the daemon has not polled yet. */
 export function makeDaemonState(view?: ClusterView, overrides: Partial<DaemonState> = {}): MutableDaemonState {
   const firing = overrides.firing ?? (view ? listNotifications(view) : []);
+  const grouped = createAlertGrouper()(firing, 0);
+  const cluster = view?.clusterId ?? 'node-1@192.0.2.1:8080';
   return {
     intervalSeconds: 2,
     scope: 'cluster',
     node: 'node-1',
+    cluster,
     sample: view && {
       at: view.at,
       mono: 1_000_000,
@@ -33,8 +36,11 @@ export function makeDaemonState(view?: ClusterView, overrides: Partial<DaemonSta
     view,
     localId: view?.members[0]?.id,
     secondsSinceSample: () => 0.5,
+    staleSeconds: 6,
     firing,
-    grouped: createAlertGrouper()(firing, 0),
+    grouped,
+    // In a later episode, an alert has every label.
+    routed: grouped.map((alert) => ({ ...alert, cluster, episode: 1 })),
     totals: zeroTotals,
     ...overrides,
   };

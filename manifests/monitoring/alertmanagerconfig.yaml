@@ -25,6 +25,7 @@ spec:
       equal:
         - namespace
         - cluster
+        - etcdoc_cluster
     - sourceMatch:
         - name: etcdoc_group
           matchType: =~
@@ -42,6 +43,7 @@ spec:
       equal:
         - namespace
         - cluster
+        - etcdoc_cluster
     - sourceMatch:
         - name: etcdoc_group
           matchType: =~
@@ -62,6 +64,8 @@ spec:
       equal:
         - namespace
         - cluster
+        - etcdoc_cluster
+        - etcdoc_episode
         - alertname
         - check
         - member
@@ -85,6 +89,8 @@ spec:
       equal:
         - namespace
         - cluster
+        - etcdoc_cluster
+        - etcdoc_episode
         - etcdoc_group
     - sourceMatch:
         - name: check
@@ -100,6 +106,8 @@ spec:
       equal:
         - namespace
         - cluster
+        - etcdoc_cluster
+        - etcdoc_episode
     - sourceMatch:
         - name: check
           matchType: "="
@@ -114,3 +122,5 @@ spec:
       equal:
         - namespace
         - cluster
+        - etcdoc_cluster
+        - etcdoc_episode

@@ -5,7 +5,7 @@ kind: Kustomization
 resources:
   - servicemonitor.yaml
   - prometheusrule.yaml
-  # This has the inhibit rules. Add the route in alertmanager.yaml to your own configuration.
+  # This has the inhibit rules. Add the routes in alertmanager.yaml to your own configuration.
   - alertmanagerconfig.yaml
   - dashboard.yaml
   # If Prometheus scrapes etcd directly, you can add the rule sets that `--rules` evaluates:

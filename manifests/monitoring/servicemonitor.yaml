@@ -15,7 +15,8 @@ spec:
   endpoints:
     - port: http
       path: /metrics
-      interval: 30s
+      # An alert waits up to one interval for its scrape.
+      interval: 10s
       scrapeTimeout: 10s
       # Keep etcdoc's own `endpoint` label, which identifies a member.
       honorLabels: true

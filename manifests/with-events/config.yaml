@@ -18,4 +18,5 @@ data:
       checks:
         # This daemon cannot see cordons, so it waits for an ordinary restart of its etcd to finish.
         member-down: { for: 2m }
+        endpoint-down: { for: 2m }
         stale: { for: 2m }

@@ -11,6 +11,8 @@ export function buildEtcdocRules() {
   return buildPrometheusRule('etcdoc', [
     {
       name: 'etcdoc',
+      // Prometheus's default would add up to a minute to each page. These rules only select a few series.
+      interval: '5s',
       rules: [...checkIds.filter((id) => !nonAlertingChecks.includes(id)).map(buildCheckRule), buildThresholdRule()],
     },
     { name: 'etcdoc-itself', rules: selfMonitoringRules },
@@ -19,13 +21,13 @@ export function buildEtcdocRules() {
 
 /** A quorum alert is about the whole cluster, so it looks up the members that no daemon reaches. */
 const unreachableMembers =
-  '{{ range printf "max by (member) (etcdoc_up{namespace=%q, cluster=%q}) == 0" $labels.namespace $labels.cluster | query | sortByLabel "member" }} {{ .Labels.member }} is unreachable.{{ end }}';
+  '{{ range printf "max by (member) (etcdoc_up and on (namespace, cluster, job, instance) etcdoc_cluster_name_info{namespace=%q, cluster=%q, etcdoc_cluster=%q}) == 0" $labels.namespace $labels.cluster $labels.etcdoc_cluster | query | sortByLabel "member" }} {{ .Labels.member }} is unreachable.{{ end }}';
 
 /** Uses the same alert name as the Alertmanager output. There is no `for`, because the daemon has already waited. */
 function buildCheckRule(id: CheckId): AlertingRule {
   return {
     alert: toAlertName(id),
-    expr: selectAlerts(`check="${id}"`),
+    expr: id === 'no-leader' ? selectNoLeaderAlerts() : selectAlerts(`check="${id}"`),
     annotations: buildAnnotations(id, id.startsWith('quorum-') ? unreachableMembers : ''),
   };
 }
@@ -38,14 +40,21 @@ const buildThresholdRule = (): AlertingRule => ({
 });
 
 /** `max` merges the daemons. It keeps `namespace`, on which the Prometheus Operator matches AlertmanagerConfig routes. */
-const selectAlerts = (matcher: string): string =>
-  `max by (namespace, cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom) (etcdoc_alert_grouped{${matcher}, severity=~"warning|critical"}) > 0`;
+const selectAlerts = (matcher: string, extraLabels = ''): string =>
+  `max by (namespace, cluster, etcdoc_cluster, check, severity, member, member_id, etcdoc_group, etcdoc_symptom, etcdoc_episode${extraLabels}) (etcdoc_notification{${matcher}, severity=~"warning|critical"}) > 0`;
+
+/** Daemons without a member list can each see another outage, and the ended one must not hide the next. */
+const selectNoLeaderAlerts = (): string =>
+  [
+    selectAlerts('check="no-leader", etcdoc_group!="outage"'),
+    selectAlerts('check="no-leader", etcdoc_group="outage"', ', instance'),
+  ].join(' or ');
 
 function buildAnnotations(id: CheckId, suffix: string): AlertingRule['annotations'] {
   const { problem, step } = describeCheckAlert(id);
   const summary = lookUpText('summary', `{{ $labels.member }}: ${problem}.`);
   return {
-    summary: `etcd{{ with $labels.cluster }} in {{ . }}{{ end }}, ${summary}${suffix}`,
+    summary: `etcd {{ $labels.etcdoc_cluster }}{{ with $labels.cluster }} in {{ . }}{{ end }}, ${summary}${suffix}`,
     description: lookUpText('step', step),
     runbook_url: buildRunbookTemplate(getCheckRunbook(id)),
   };
@@ -53,10 +62,15 @@ function buildAnnotations(id: CheckId, suffix: string): AlertingRule['annotation
 
 /** The cause can change while an alert fires, so it is no label. It comes from the daemon that knows the most. */
 function lookUpText(label: 'summary' | 'step', fallback: string): string {
-  const query = 'topk(1, etcdoc_alert_info{namespace=%q, cluster=%q, check=%q, member=%q})';
-  const values = '$labels.namespace $labels.cluster $labels.check $labels.member';
+  const names = ['namespace', 'cluster', 'etcdoc_cluster', 'etcdoc_episode', 'check', 'member'];
+  const query = `topk(1, etcdoc_notification{${names.map((name) => `${name}=%q`).join(', ')}})`;
+  const values = names.map((name) => `$labels.${name}`).join(' ');
   return `{{ with printf "${query}" ${values} | query }}{{ . | first | label "${label}" }}{{ else }}${fallback}{{ end }}`;
 }
+
+/** Adds the label `etcdoc_cluster` to an expression about one daemon. */
+const addClusterName = (expr: string): string =>
+  `(${expr}) * on (namespace, cluster, job, instance) group_left (etcdoc_cluster) etcdoc_cluster_name_info`;
 
 const selfMonitoringRules: readonly AlertingRule[] = [
   {
@@ -73,7 +87,7 @@ const selfMonitoringRules: readonly AlertingRule[] = [
   },
   {
     alert: 'EtcdocGone',
-    expr: 'max by (namespace, cluster, instance, node) (max_over_time(etcdoc_build_info[1h])) unless on (instance) etcdoc_build_info',
+    expr: 'max by (namespace, cluster, etcdoc_cluster, instance, node) (max_over_time(etcdoc_cluster_name_info[1h])) unless on (instance) etcdoc_build_info',
     for: '10m',
     labels: { severity: 'warning' },
     annotations: {
@@ -85,7 +99,9 @@ const selfMonitoringRules: readonly AlertingRule[] = [
   {
     alert: 'EtcdocSilent',
     // The daemon's own alert, such as EtcdMemberDown, has the cause.
-    expr: 'etcdoc_status{status="stale"} == 1 unless on (instance) etcdoc_alert_grouped{severity="critical"}',
+    expr: addClusterName(
+      'etcdoc_status{status="stale"} == 1 unless on (instance) etcdoc_alert_grouped{severity="critical"}',
+    ),
     for: '2m',
     labels: { severity: 'critical' },
     annotations: {
@@ -96,7 +112,7 @@ const selfMonitoringRules: readonly AlertingRule[] = [
   },
   {
     alert: 'EtcdocLoopFails',
-    expr: 'increase(etcdoc_loop_errors_total[15m]) > 0',
+    expr: addClusterName('increase(etcdoc_loop_errors_total[15m]) > 0'),
     labels: { severity: 'warning' },
     annotations: {
       summary: 'The polling loop of etcdoc at {{ $labels.instance }} has errors.',
@@ -106,7 +122,7 @@ const selfMonitoringRules: readonly AlertingRule[] = [
   },
   {
     alert: 'EtcdocReloadFailed',
-    expr: 'increase(etcdoc_reloads_total{result="failed"}[15m]) > 0',
+    expr: addClusterName('increase(etcdoc_reloads_total{result="failed"}[15m]) > 0'),
     labels: { severity: 'warning' },
     annotations: {
       summary: 'etcdoc at {{ $labels.instance }} failed to reload its configuration.',
@@ -116,7 +132,9 @@ const selfMonitoringRules: readonly AlertingRule[] = [
   },
   {
     alert: 'EtcdocOutputFails',
-    expr: 'sum without (result) (increase(etcdoc_output_notices_total{result=~"failed|dropped"}[15m])) > 0',
+    expr: addClusterName(
+      'sum without (result) (increase(etcdoc_output_notices_total{result=~"failed|dropped"}[15m])) > 0',
+    ),
     labels: { severity: 'warning' },
     annotations: {
       summary: 'Alerts from etcdoc at {{ $labels.instance }} are not reaching {{ $labels.output }}.',
@@ -126,7 +144,7 @@ const selfMonitoringRules: readonly AlertingRule[] = [
   },
   {
     alert: 'EtcdocLinesDropped',
-    expr: 'increase(etcdoc_lines_dropped_total[15m]) > 0 or etcdoc_lines_stuck_seconds > 60',
+    expr: addClusterName('increase(etcdoc_lines_dropped_total[15m]) > 0 or etcdoc_lines_stuck_seconds > 60'),
     labels: { severity: 'warning' },
     annotations: {
       summary: 'Alert lines of etcdoc at {{ $labels.instance }} are delayed or dropped.',

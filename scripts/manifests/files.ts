@@ -16,7 +16,7 @@ export function generateManifests(): Readonly<Record<string, string>> {
     ...Object.fromEntries(buildRuleFiles().map(({ path, object }) => [path, toYaml(object)])),
     'monitoring/alertmanager.yaml': toYaml(
       buildAlertmanagerFile(),
-      'Copy the route, the inhibit rules and the null receiver.',
+      'Copy the routes, the inhibit rules and the null receiver.',
     ),
     'monitoring/alertmanagerconfig.yaml': toYaml(buildAlertmanagerConfig()),
     'monitoring/dashboard.json': dashboardJson,

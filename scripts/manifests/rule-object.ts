@@ -7,7 +7,7 @@ export type AlertingRule = {
   readonly annotations: Readonly<Record<'summary' | 'description' | 'runbook_url', string>>;
 };
 
-type RuleGroup = { readonly name: string; readonly rules: readonly AlertingRule[] };
+type RuleGroup = { readonly name: string; readonly interval?: string; readonly rules: readonly AlertingRule[] };
 
 /** Builds the Prometheus Operator's custom resource. */
 export function buildPrometheusRule(name: string, groups: readonly RuleGroup[]) {

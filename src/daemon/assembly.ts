@@ -16,6 +16,7 @@ import type { LineSink } from './log/line-queue.ts';
 import { createOutputs } from './outputs/outputs.ts';
 import { findLocalMemberId, listLocalNames } from './peers/local-member.ts';
 import { watchMemberHosts } from './peers/member-hosts.ts';
+import { createIntervalPicker } from './poll-interval.ts';
 
 export type DaemonComponents = ReturnType<typeof assembleDaemon>;
 
@@ -50,6 +51,7 @@ export function assembleDaemon(
     getOutputCounts: outputs.getCounts,
   });
   const periodicReport = createPeriodicReport();
+  const pickInterval = createIntervalPicker();
   const logBackupGap = createBackupGapLog((text) => log.message('warn', 'ETCD_BACKUP', text));
   let walProblem: string | undefined;
   /** No alert reports this, because the cluster is not at fault. */
@@ -62,6 +64,7 @@ export function assembleDaemon(
     monitor: {
       push: (sample) => {
         const view = daemon.addSample(sample);
+        sessions.setInterval(pickInterval(view, sample.mono, active.configuration.settings.intervalSeconds));
         memberPage.update(sample, daemon.state.localId);
         void memberHosts.update(sample, active.configuration.settings.peers);
         logBackupGap(view);

@@ -20,7 +20,7 @@ import {
 
 export type DaemonConfig = {
   readonly settings: ServeSettings;
-  readonly plan: Pick<Connection, 'endpoints' | 'metricsUrls'> & {
+  readonly plan: Pick<Connection, 'endpoints' | 'metricsUrls' | 'commandTimeoutMs'> & {
     readonly distribution?: DistributionId | undefined;
     readonly connection: ConnectionSettings;
   };
@@ -33,7 +33,8 @@ export type DaemonConfig = {
 };
 
 export function toDaemonSettings({ settings, thresholds, ignoredReasons, plan }: DaemonConfig): DaemonSettings {
-  return { ...settings, thresholds, ignoredReasons, distribution: plan.distribution, connection: plan.connection };
+  const { distribution, connection, commandTimeoutMs } = plan;
+  return { ...settings, thresholds, ignoredReasons, distribution, connection, commandTimeoutMs };
 }
 
 export const getDaemonNodeName = (): string => process.env.NODE_NAME || hostname();

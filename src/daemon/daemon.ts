@@ -1,6 +1,8 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
+import { getMaxPollSeconds } from '../collector/poll/poller.ts';
 import { alertMemoryMs } from '../loop/measure-recording.ts';
 import { createAlertGrouper, type GroupedAlert } from '../model/alerts/alert-groups.ts';
+import { createAlertHolder, type RoutedAlert } from '../model/alerts/alert-hold.ts';
 import type { AlertNotification, Notification } from '../model/alerts/notification.ts';
 import { createHeartbeatClock, createNotifier, createQuietNotifier } from '../model/alerts/notifier.ts';
 import { createMonitor, type Monitor, type MonitorOptions } from '../model/monitor.ts';
@@ -10,19 +12,15 @@ import type { Alert } from '../model/view/finding.ts';
 import { incrementCount } from '../util/collections.ts';
 import { formatDuration } from '../util/format.ts';
 import type { LineQueue } from './log/line-queue.ts';
-import {
-  type DaemonState,
-  type DaemonTotals,
-  getHealthStatus,
-  getStaleSeconds,
-  isLoopStalled,
-  toAlertCountKey,
-} from './state/daemon-state.ts';
+import { nameCluster } from './state/cluster-name.ts';
+import { type DaemonState, type DaemonTotals, getHealthStatus, toAlertCountKey } from './state/daemon-state.ts';
 import { formatRunbookLink, type RunbookPage } from './state/runbook-url.ts';
 import type { ServeSettings } from './state/settings.ts';
 
 export type DaemonSettings = ServeSettings &
-  Pick<MonitorOptions, 'thresholds' | 'ignoredReasons' | 'distribution' | 'connection'>;
+  Pick<MonitorOptions, 'thresholds' | 'ignoredReasons' | 'distribution' | 'connection'> & {
+    readonly commandTimeoutMs: number;
+  };
 
 export type DaemonOptions = {
   readonly settings: DaemonSettings;
@@ -47,6 +45,9 @@ export function createDaemon(options: DaemonOptions) {
   const notifier = createNotifier(settings.repeatSeconds);
   const groupAlerts = createAlertGrouper();
   let grouped: readonly GroupedAlert[] = [];
+  const holdAlerts = createAlertHolder();
+  let routed: readonly RoutedAlert[] = [];
+  let clusterName: string | undefined;
   const collectQuiet = createQuietNotifier();
   const heartbeat = createHeartbeatClock(settings.heartbeatSeconds);
   const isInBootWait = createBootWait(options.hostUptimeSeconds);
@@ -54,6 +55,8 @@ export function createDaemon(options: DaemonOptions) {
   const getLocalId = () => state.localId;
   let monitor = buildMonitor(settings, getLocalId);
   let lastMono = clock().mono;
+  /** How long this process has waited for the CPU, or was paused, since the last sample. */
+  let starvedMs = 0;
   let ownRunbookPage: RunbookPage | undefined;
 
   const secondsSinceSample = () => (clock().mono - lastMono) / 1000;
@@ -65,6 +68,14 @@ export function createDaemon(options: DaemonOptions) {
     localId: undefined,
     get intervalSeconds() {
       return settings.intervalSeconds;
+    },
+    get staleSeconds() {
+      const { intervalSeconds, commandTimeoutMs } = settings;
+      return Math.max(3 * intervalSeconds, intervalSeconds + getMaxPollSeconds(intervalSeconds, commandTimeoutMs));
+    },
+    get cluster() {
+      // Until etcd has responded, the name is unique to this daemon. Host names alone repeat among clusters.
+      return clusterName ?? `${options.node}@${URL.parse(ownRunbookPage?.url ?? '')?.host ?? ''}`;
     },
     get scope() {
       return settings.scope;
@@ -81,6 +92,9 @@ export function createDaemon(options: DaemonOptions) {
     get grouped() {
       return grouped;
     },
+    get routed() {
+      return routed;
+    },
     get runbookPage(): RunbookPage | undefined {
       return settings.runbookUrl === undefined ? ownRunbookPage : { url: settings.runbookUrl, source: 'setting' };
     },
@@ -93,7 +107,9 @@ export function createDaemon(options: DaemonOptions) {
 
   function report(alerts: readonly AlertNotification[], others: readonly Notification[] = []) {
     counters.countAlerts(alerts);
-    grouped = groupAlerts(state.firing, clock().mono);
+    const now = clock();
+    grouped = groupAlerts(state.firing, now.mono);
+    routed = holdAlerts(grouped, state.cluster, now);
     options.report([...alerts.map(addRunbook), ...others]);
   }
 
@@ -103,6 +119,8 @@ export function createDaemon(options: DaemonOptions) {
     addSample(sample: ClusterSample) {
       state.sample = sample;
       lastMono = clock().mono;
+      starvedMs = 0;
+      clusterName = nameCluster(sample, clusterName);
       // A member that is down remains the local member as long as it is in the member list.
       if (!sample.members.some(({ id }) => id === state.localId))
         state.localId = options.findLocalId(sample) ?? state.localId;
@@ -118,11 +136,12 @@ export function createDaemon(options: DaemonOptions) {
       report(updates, [...collectQuiet(view), ...(dueHeartbeat ? [dueHeartbeat] : [])]);
       return view;
     },
-    /** Raises an alert if samples have stopped. Call it between samples. */
-    checkStalled() {
-      if (!isLoopStalled(state)) return;
+    /** Raises an alert if samples have stopped. Call it on a timer, with the time by which that timer was late. */
+    checkStalled(delayMs: number) {
+      starvedMs += delayMs;
+      if (secondsSinceSample() - starvedMs / 1000 <= state.staleSeconds) return;
       const { at, mono } = clock();
-      report(notifier.raiseSelfAlert(createStaleAlert(at, secondsSinceSample(), getStaleSeconds(state)), at, mono));
+      report(notifier.raiseSelfAlert(createStaleAlert(at, secondsSinceSample(), state.staleSeconds), at, mono));
     },
     /** Applies new settings and preserves samples and alerts. Calls must not overlap. */
     async reconfigure(next: DaemonSettings) {
@@ -143,6 +162,7 @@ export function createDaemon(options: DaemonOptions) {
     /** Call this when the connection changes, because it could lead to another cluster. */
     resetLocalId() {
       state.localId = undefined;
+      clusterName = undefined;
     },
   };
 }
@@ -258,7 +278,7 @@ const createStaleAlert = (at: number, seconds: number, thresholdSeconds: number)
       unit: 'seconds',
       text: `no sample was taken for ${formatDuration(seconds)}: the daemon's polling loop is stalled, so its data is stale`,
       remedy: "Check the daemon's CPU and memory limits. Restart it if the problem persists.",
-      source: 'three intervals without a sample',
+      source: 'the interval and the deadlines of a poll',
     },
   };
 };

@@ -77,8 +77,8 @@ export function startPeriodicChecks(components: DaemonComponents, listener: Http
   const { daemon, outputs, log, memberHosts } = components;
   let logged: readonly string[] = [];
   let lastDnsProblem: string | undefined;
-  return repeatEvery(everyMs, () => {
-    daemon.checkStalled();
+  return repeatEvery(everyMs, (delayMs) => {
+    daemon.checkStalled(delayMs);
     for (const problem of outputs.takeNewProblems()) log.message('warn', 'ETCD_OUTPUT', problem);
     const problems = [...listener.problems(), ...(daemon.state.sample?.notices ?? [])];
     for (const problem of problems) if (!logged.includes(problem)) log.message('error', 'ETCD_CONFIG', problem);

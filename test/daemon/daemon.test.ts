@@ -10,11 +10,12 @@ import {
 } from '../../lab/samples/samples.ts';
 import { readServeSettings } from '../../src/cli/options/daemon-configuration.ts';
 import { createDaemon, type DaemonSettings } from '../../src/daemon/daemon.ts';
+import { collectDaemonMetrics } from '../../src/daemon/http/metrics-page.ts';
 import { getHealthStatus } from '../../src/daemon/state/daemon-state.ts';
 import type { Notification } from '../../src/model/alerts/notification.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
 
-const settings: DaemonSettings = readServeSettings({}, {}, undefined);
+const settings: DaemonSettings = { ...readServeSettings({}, {}, undefined), commandTimeoutMs: 5000 };
 
 /** Creates a daemon on member c's host that uses the samples' clock, and captures its notifications. */
 function createTestDaemon(change: Partial<DaemonSettings> = {}, uptimeAtStart = 86_400) {
@@ -33,7 +34,7 @@ function createTestDaemon(change: Partial<DaemonSettings> = {}, uptimeAtStart = 
         ),
       );
     },
-    clock: () => ({ at: startTimeMs, mono }),
+    clock: () => ({ at: startTimeMs + mono - 1_000_000, mono }),
     hostUptimeSeconds: () => uptimeAtStart + mono / 1000 - 1000,
     lines: { dropped: () => 0, stuckSeconds: () => 0 },
     getOutputCounts: () => new Map(),
@@ -46,9 +47,9 @@ function createTestDaemon(change: Partial<DaemonSettings> = {}, uptimeAtStart = 
   return {
     ...daemon,
     news,
-    wait: (seconds: number) => {
+    wait: (seconds: number, timerDelaySeconds = 0) => {
       mono += seconds * 1000;
-      daemon.checkStalled();
+      daemon.checkStalled(timerDelaySeconds * 1000);
       return news();
     },
     addSample: (sample: ClusterSample) => {
@@ -160,6 +161,34 @@ describe('a daemon', () => {
     expect(wait(200)).toEqual(['repeated stale etcdoc']);
     expect(addSample(sampleCluster(360))).toEqual(['cleared stale etcdoc']);
     expect(getHealthStatus(state)).toBe('healthy');
+  });
+
+  test.each([0.5, 1, 2, 15, 60])('at an interval of %d s gives a poll the time for all its deadlines', (interval) => {
+    const { addSample, wait, state } = createTestDaemon({ intervalSeconds: interval });
+    addSample(sampleCluster(0));
+    expect(wait(interval + 4 * Math.min(5, Math.max(1.5, 0.9 * interval)))).toEqual([]);
+    expect(getHealthStatus(state)).toBe('healthy');
+    expect(wait(2 * interval + 11)).toEqual(['raised stale etcdoc']);
+  });
+
+  test('does not blame its loop for the time in which the process did not run', () => {
+    const { addSample, wait, state } = createTestDaemon();
+    addSample(sampleCluster(0));
+    expect(wait(600, 595)).toEqual([]);
+    expect(getHealthStatus(state)).toBe('stale');
+    expect(wait(41)).toEqual(['raised stale etcdoc']);
+  });
+
+  test('keeps an ended outage for the rules, but does not report it as current', () => {
+    const { addSample, state } = createTestDaemon();
+    for (const sample of [sampleCluster(0), sampleCluster(15), sampleCluster(30, full), sampleCluster(50)])
+      addSample(sample);
+    expect(getHealthStatus(state)).toBe('healthy');
+    const traffic = { responses: new Map(), rejections: new Map(), openConnections: 0 };
+    const page = collectDaemonMetrics(state, { version: '0', traffic, process: [] });
+    const listing = page.filter((family) => JSON.stringify(family).includes('"member":"cluster"'));
+    expect(listing.map(({ name }) => name)).toEqual(['etcdoc_notification']);
+    expect(JSON.stringify(listing)).toMatch(/Ended at \S+, observed for 20s\./);
   });
 
   test('reports a missing first sample too', () => {

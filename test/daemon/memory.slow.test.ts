@@ -34,7 +34,7 @@ test('the daemon grows by less than 2 MB between its third and its twelfth hour'
   // The log reader is stalled for the whole day.
   const lines = createLineQueue({ write: () => false, once: () => {} }, String, 50);
   const daemon = createDaemon({
-    settings: { ...readServeSettings({}, {}, undefined), intervalSeconds },
+    settings: { ...readServeSettings({}, {}, undefined), intervalSeconds, commandTimeoutMs: 5000 },
     ...{ node: 'cp-1', findLocalId: ({ members }) => members[0]?.id, lines },
     report: (notices: readonly Notification[]) => {
       reportCount += notices.length;

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { load } from 'js-yaml';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { eventually } from '../../lab/wait.ts';
+import { endedAlertSeconds } from '../../src/daemon/outputs/alertmanager.ts';
 import { type AlertmanagerServer, startAlertmanager } from '../daemon/outputs/alertmanager-server.ts';
 
 const path = join(import.meta.dirname, '../../manifests/monitoring/alertmanager.yaml');
@@ -19,17 +20,48 @@ test('amtool accepts the shipped configuration', () => {
   expect(execFileSync('amtool', ['check-config', path], { encoding: 'utf8' })).toContain('SUCCESS');
 });
 
-/** Parses "check severity group [symptom]". All alerts of one cluster share their name, so that one query lists them. */
+test('outages skip the group wait, and each group notifies before an ended alert resolves', () => {
+  type Route = {
+    matchers: string[];
+    group_by?: string[];
+    group_wait?: string;
+    group_interval?: string;
+    routes: Route[];
+  };
+  const { routes } = (load(text) as { route: Route }).route;
+  for (const { group_by } of routes) expect(group_by).toContain('etcdoc_cluster');
+  const [outage, ...others] =
+    routes[0]?.routes.filter(({ matchers }) => matchers.includes('severity="critical"')) ?? [];
+  expect(outage).toMatchObject({ matchers: expect.arrayContaining(['etcdoc_group="outage"']), group_wait: '0s' });
+  expect(outage?.group_by).toContain('etcdoc_cluster');
+  const waits = [outage, ...others].flatMap((route) => [route?.group_wait, route?.group_interval]);
+  for (const wait of [routes[0]?.group_wait, ...waits])
+    expect(Number(wait?.replace(/s$/, ''))).toBeLessThan(endedAlertSeconds);
+});
+
+/** Parses "check severity group [label=value]". All alerts of one case share their name, so that one query lists them. */
 function toLabels(alert: string, cluster: string) {
-  const [check, severity, etcdoc_group, etcdoc_symptom] = alert.split(' ');
-  return { alertname: cluster, cluster, check, severity, etcdoc_group, etcdoc_symptom };
+  const [check, severity, etcdoc_group, ...rest] = alert.split(' ');
+  return {
+    alertname: cluster,
+    cluster,
+    check,
+    severity,
+    etcdoc_group,
+    ...Object.fromEntries(rest.map((word) => `etcdoc_${word}`.split('='))),
+  };
 }
 
 const down = 'member-down critical availability';
 
 test.each([
-  ['a symptom', 'quota-used critical database-full true', 'alarm-nospace critical outage', 'suppressed'],
-  ['the symptom of a warning', 'slow-apply warning performance true', 'grpc-slow warning performance', 'suppressed'],
+  ['a symptom', 'quota-used critical database-full symptom=true', 'alarm-nospace critical outage', 'suppressed'],
+  [
+    'the symptom of a warning',
+    'slow-apply warning performance symptom=true',
+    'grpc-slow warning performance',
+    'suppressed',
+  ],
   ['an escalated warning', 'quota-used warning database-full', 'quota-used critical database-full', 'suppressed'],
   ['an early sign of a failure', 'repeated-failure warning availability', down, 'suppressed'],
   ['a lesser delay', 'slow-apply warning performance', 'wal-fsync-p99 critical performance', 'suppressed'],
@@ -37,7 +69,10 @@ test.each([
   ['a full database', 'quota-used warning database-full', 'alarm-nospace critical outage', 'suppressed'],
   ['a member during NOSPACE', down, 'alarm-nospace critical outage', 'active'],
   ['a slow disk beside a failure', 'wal-fsync-p99 warning performance', down, 'active'],
-  ['a critical symptom beside a warning', `${down} true`, 'slow-apply warning performance', 'active'],
+  ['a critical symptom beside a warning', `${down} symptom=true`, 'slow-apply warning performance', 'active'],
+  ['a member of another cluster', `${down} cluster=b`, 'quorum-lost critical outage cluster=a', 'active'],
+  ['a member after an outage', `${down} episode=1`, 'quorum-lost critical outage', 'active'],
+  ['a warning after a failure', 'repeated-failure warning availability episode=1', down, 'active'],
   ["another program's alert", 'other warning', 'quorum-lost critical outage', 'active'],
 ])('%s: "%s" beside "%s" is %s', async (cluster, target, source, state) => {
   const post = async (alert: string) => {

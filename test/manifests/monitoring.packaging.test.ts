@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import type { Service } from 'kubernetes-types/core/v1.d.ts';
 import { describe, expect, test, vi } from 'vitest';
 import type * as z from 'zod';
-import { describeCheckAlert } from '../../src/model/alerts/alert-text.ts';
 import { nonAlertingChecks } from '../../src/model/checks/checks.ts';
 import { getCheckRunbook } from '../../src/model/checks/custom-thresholds.ts';
 import { checkIds } from '../../src/model/core/check-id.ts';
@@ -94,7 +93,7 @@ test.each(ruleFiles)('promtool accepts %s', async (file) => {
 
 test('promtool rejects an invalid expression', async () => {
   const spec = structuredClone(own.spec);
-  Object.assign(spec.groups[0]?.rules[0] ?? {}, { expr: 'max by (etcdoc_alert_grouped' });
+  Object.assign(spec.groups[0]?.rules[0] ?? {}, { expr: 'max by (etcdoc_notification' });
   expect(await checkRules(spec)).toContain('could not parse expression');
 });
 
@@ -119,7 +118,7 @@ describe.each([
 describe("the rules for etcdoc's metrics", () => {
   test('cover every paging check and etcdoc itself', () => {
     const queried = ownRules.flatMap(
-      ({ expr }) => /etcdoc_alert_grouped\{check="([^"]+)"/.exec(String(expr))?.[1] ?? [],
+      ({ expr }) => /etcdoc_notification\{check="([^"]+)"/.exec(String(expr))?.[1] ?? [],
     );
     expect(queried).toEqual(checkIds.filter((id) => !nonAlertingChecks.includes(id)));
     expect(new Set(ownRules.map(({ alert }) => alert)).size).toBe(ownRules.length);
@@ -135,7 +134,7 @@ describe("the rules for etcdoc's metrics", () => {
 
   test('deduplicate three daemons into one alert with its severity, and skip resolved ones', async () => {
     const active = (instance: string, severity: string, values: string) => ({
-      series: `etcdoc_alert_grouped{check="wal-fsync-p99",severity="${severity}",member="cp-3",member_id="c3",instance="${instance}",job="doctor"}`,
+      series: `etcdoc_notification{check="wal-fsync-p99",severity="${severity}",member="cp-3",member_id="c3",etcdoc_cluster="c1",summary="cp-3: slow.",step="Fix it.",instance="${instance}",job="doctor"}`,
       values,
     });
     expect(
@@ -154,10 +153,16 @@ describe("the rules for etcdoc's metrics", () => {
               alertname: 'EtcdWalFsyncP99',
               exp_alerts: [
                 {
-                  exp_labels: { severity: 'warning', check: 'wal-fsync-p99', member: 'cp-3', member_id: 'c3' },
+                  exp_labels: {
+                    severity: 'warning',
+                    check: 'wal-fsync-p99',
+                    member: 'cp-3',
+                    member_id: 'c3',
+                    etcdoc_cluster: 'c1',
+                  },
                   exp_annotations: {
-                    summary: 'etcd, cp-3: WAL fsyncs are slow.',
-                    description: describeCheckAlert('wal-fsync-p99').step,
+                    summary: 'etcd c1, cp-3: slow.',
+                    description: 'Fix it.',
                     runbook_url: 'docs/runbooks.md#slow-disk',
                   },
                 },
@@ -172,20 +177,22 @@ describe("the rules for etcdoc's metrics", () => {
   });
 
   test('take the cause and the first step from the daemon that knows the most, and keep their labels', async () => {
-    const labels = { check: 'member-down', member: 'cp-2', severity: 'critical', etcdoc_group: 'availability' };
+    const labels = {
+      check: 'member-down',
+      member: 'cp-2',
+      severity: 'critical',
+      etcdoc_group: 'availability',
+      etcdoc_cluster: 'c1',
+    };
     const info = (instance: string, text: string) =>
-      `etcdoc_alert_info{check="member-down",member="cp-2",instance="${instance}",summary="${text}",step="fix ${text}"}`;
+      `etcdoc_notification{check="member-down",member="cp-2",severity="critical",etcdoc_group="availability",etcdoc_cluster="c1",instance="${instance}",summary="${text}",step="fix ${text}"}`;
     const input_series = [
-      [
-        'etcdoc_alert_grouped{check="member-down",member="cp-2",severity="critical",etcdoc_group="availability"}',
-        '1x4',
-      ],
       [info('a', 'down'), '6x4'],
       [info('b', 'unknown flag'), '_ _ 7x2'],
     ].map(([series, values]) => ({ series, values }));
     const says = (eval_time: string, text: string) => {
       const texts = {
-        summary: `etcd, ${text}`,
+        summary: `etcd c1, ${text}`,
         description: `fix ${text}`,
         runbook_url: 'docs/runbooks.md#member-down',
       };
@@ -197,21 +204,59 @@ describe("the rules for etcdoc's metrics", () => {
 
   test('name the members of its own cluster that no daemon reaches in a quorum alert', async () => {
     const input_series = [
-      ['etcdoc_alert_grouped{check="quorum-margin",severity="warning",member="cluster",cluster="prod"}', '1'],
+      [
+        'etcdoc_notification{check="quorum-margin",severity="warning",member="cluster",cluster="prod",etcdoc_cluster="c1",summary="no margin.",step="Fix it."}',
+        '1',
+      ],
+      ['etcdoc_cluster_name_info{cluster="prod",etcdoc_cluster="c1",instance="a"}', '1'],
+      ['etcdoc_cluster_name_info{cluster="prod",etcdoc_cluster="c1",instance="b"}', '1'],
+      ['etcdoc_cluster_name_info{cluster="prod",etcdoc_cluster="c2",instance="d"}', '1'],
+      ['etcdoc_up{member="events-1",cluster="prod",instance="d"}', '0'],
       ['etcdoc_up{member="cp-2",cluster="prod",instance="a"}', '0'],
       ['etcdoc_up{member="cp-2",cluster="prod",instance="b"}', '1'],
       ['etcdoc_up{member="cp-3",cluster="prod",instance="a"}', '0'],
       ['etcdoc_up{member="cp-1",cluster="test",instance="c"}', '0'],
     ].map(([series, values]) => ({ series, values }));
     const alert = {
-      exp_labels: { severity: 'warning', check: 'quorum-margin', member: 'cluster', cluster: 'prod' },
+      exp_labels: {
+        severity: 'warning',
+        check: 'quorum-margin',
+        member: 'cluster',
+        cluster: 'prod',
+        etcdoc_cluster: 'c1',
+      },
       exp_annotations: {
-        summary: 'etcd in prod, cluster: one more failed voter would lose quorum. cp-3 is unreachable.',
-        description: 'Bring the missing voters back, and do not drain or restart another one.',
+        summary: 'etcd c1 in prod, no margin. cp-3 is unreachable.',
+        description: 'Fix it.',
         runbook_url: `docs/runbooks.md#${getCheckRunbook('quorum-margin')}`,
       },
     };
     const alert_rule_test = [{ eval_time: '1m', alertname: 'EtcdQuorumMargin', exp_alerts: [alert] }];
+    expect(await testRules(own.spec, [{ interval: '30s', input_series, alert_rule_test }])).toBe('');
+  });
+
+  test('keep clusters, episodes and the outages that metrics-only daemons see apart', async () => {
+    const alerts = [
+      { etcdoc_cluster: 'c1', instance: 'a' },
+      { etcdoc_cluster: 'c1', instance: 'a', etcdoc_episode: '1' },
+      { etcdoc_cluster: 'c1', instance: 'b', etcdoc_episode: '2' },
+      { etcdoc_cluster: 'c2', instance: 'c' },
+    ].map((labels) => ({ ...labels, check: 'no-leader', severity: 'critical', etcdoc_group: 'outage' }));
+    const input_series = alerts.map((labels, index) => {
+      const matchers = Object.entries({ ...labels, summary: index, step: index }).map(
+        ([name, value]) => `${name}="${value}"`,
+      );
+      return { series: `etcdoc_notification{${matchers.join()}}`, values: '1' };
+    });
+    const exp_alerts = alerts.map((labels, index) => ({
+      exp_labels: labels,
+      exp_annotations: {
+        summary: `etcd ${labels.etcdoc_cluster}, ${index}`,
+        description: `${index}`,
+        runbook_url: 'docs/runbooks.md#no-quorum',
+      },
+    }));
+    const alert_rule_test = [{ eval_time: '30s', alertname: 'EtcdNoLeader', exp_alerts }];
     expect(await testRules(own.spec, [{ interval: '30s', input_series, alert_rule_test }])).toBe('');
   });
 
@@ -239,33 +284,33 @@ describe("the rules for etcdoc's metrics", () => {
       };
     };
     const silent = (eval_time: string, alertname: string) => ({ eval_time, alertname, exp_alerts: [] });
-    const info = (instance: string, values: string) => ({
-      series: `etcdoc_build_info{instance="${instance}",node="n-${instance}",version="0"}`,
-      values,
-    });
+    const info = (instance: string, values: string) => [
+      { series: `etcdoc_build_info{instance="${instance}",node="n-${instance}",version="0"}`, values },
+      { series: `etcdoc_cluster_name_info{instance="${instance}",node="n-${instance}",etcdoc_cluster="c1"}`, values },
+    ];
     const tests = [
       {
         name: 'one of two is gone for good',
         interval: '30s',
-        input_series: [info('a', '1x300'), info('b', '1x20 stale')],
+        input_series: [...info('a', '1x300'), ...info('b', '1x20 stale')],
         alert_rule_test: [
           silent('9m', 'EtcdocGone'),
           silent('20m', 'EtcdocAbsent'),
-          fires('25m', 'EtcdocGone', { instance: 'b', node: 'n-b' }),
+          fires('25m', 'EtcdocGone', { instance: 'b', node: 'n-b', etcdoc_cluster: 'c1' }),
           silent('2h', 'EtcdocGone'),
         ],
       },
       {
         name: 'all are gone',
         interval: '30s',
-        input_series: [info('a', '1x20 stale')],
+        input_series: info('a', '1x20 stale'),
         alert_rule_test: [silent('9m', 'EtcdocAbsent'), fires('20m', 'EtcdocAbsent', {})],
       },
       {
         name: 'one sees nothing, its receiver nothing of it',
         interval: '30s',
         input_series: [
-          info('a', '1x40'),
+          ...info('a', '1x40'),
           { series: 'etcdoc_status{instance="a",status="stale"}', values: '0x9 1x30' },
           {
             series: 'etcdoc_output_notices_total{instance="a",output="webhook",result="failed"}',
@@ -276,8 +321,8 @@ describe("the rules for etcdoc's metrics", () => {
         alert_rule_test: [
           silent('4m', 'EtcdocSilent'),
           silent('4m', 'EtcdocOutputFails'),
-          fires('10m', 'EtcdocSilent', { instance: 'a', status: 'stale' }),
-          fires('10m', 'EtcdocOutputFails', { instance: 'a', output: 'webhook' }),
+          fires('10m', 'EtcdocSilent', { instance: 'a', status: 'stale', etcdoc_cluster: 'c1' }),
+          fires('10m', 'EtcdocOutputFails', { instance: 'a', output: 'webhook', etcdoc_cluster: 'c1' }),
         ],
       },
     ];
@@ -315,8 +360,9 @@ describe('the runbook link', () => {
           page('b', '1x60 stale'),
           page('a', '1x10 stale'),
           { series: 'etcdoc_build_info{instance="a"}', values: '1x10 stale' },
+          { series: 'etcdoc_cluster_name_info{instance="a"}', values: '1x10 stale' },
           { series: 'etcdoc_build_info{instance="b"}', values: '1x60 stale' },
-          { series: 'etcdoc_alert_grouped{check="member-down",severity="critical",member="cp-1"}', values: '1x60' },
+          { series: 'etcdoc_notification{check="member-down",severity="critical",member="cp-1"}', values: '1x60' },
         ],
         alert_rule_test: [
           linksTo('http://a/runbooks#member-down', '2m', 'EtcdMemberDown', down),

@@ -7,7 +7,7 @@ export function listMetricNames(query: string): readonly string[] {
   const stripped = query
     .replace(/"[^"]*"/g, '""')
     .replace(/\{[^}]*\}/g, '')
-    .replace(/\b(?:by|without|on|ignoring) \([^)]*\)/g, '');
+    .replace(/\b(?:by|without|on|ignoring|group_left) \([^)]*\)/g, '');
   const identifiers = stripped.match(/[a-zA-Z_:][\w:]*(?![\w:]*\s*\()/g) ?? [];
   return [...new Set(identifiers.filter((identifier) => !operators.has(identifier) && identifier.includes('_')))];
 }

@@ -125,11 +125,22 @@ async function takeSample(context: PollContext, intervalSeconds: number): Promis
 type Round = ReturnType<typeof startRound>;
 
 /** Requests share one deadline: 90% of the interval, at least `minDeadlineMs` and at most the command timeout. */
+const getRoundTimeoutMs = (intervalSeconds: number, commandTimeoutMs: number, minMs = defaultMinDeadlineMs): number =>
+  Math.min(Math.max(intervalSeconds * 900, minMs), commandTimeoutMs);
+
+/** A poll can restart its deadline for the member list, for new members and for shared addresses. */
+const maxRounds = 4;
+/** The reads and probes after those rounds have deadlines of their own, of a second or two each. */
+const maxProbeSeconds = 10;
+
+/** How long a poll can take if nothing responds. */
+export const getMaxPollSeconds = (intervalSeconds: number, commandTimeoutMs: number): number =>
+  (maxRounds * getRoundTimeoutMs(intervalSeconds, commandTimeoutMs)) / 1000 + maxProbeSeconds;
+
 function startRound({ connection, options, cluster, polls }: PollContext, intervalSeconds: number) {
   const { commandTimeoutMs } = connection;
   const time = { at: Date.now(), mono: performance.now(), intervalSeconds };
-  const minMs = options.minDeadlineMs ?? defaultMinDeadlineMs;
-  const timeoutMs = Math.min(Math.max(intervalSeconds * 900, minMs), commandTimeoutMs);
+  const timeoutMs = getRoundTimeoutMs(intervalSeconds, commandTimeoutMs, options.minDeadlineMs);
   const deadlineAt = time.mono + (options.statusOnly ? commandTimeoutMs : timeoutMs);
   const deadlines = { deadlineAt, shortDeadlineAt: time.mono + Math.max(150, intervalSeconds * 250) };
   const query = { client: polls.client, cluster, deadlineAt, localName: connection.member?.name };

@@ -1,4 +1,5 @@
 import type { GroupedAlert } from '../../model/alerts/alert-groups.ts';
+import { formatEndNote, type RoutedAlert } from '../../model/alerts/alert-hold.ts';
 import { describePublicAlert } from '../../model/alerts/alert-text.ts';
 import { listChecks } from '../../model/checks/custom-thresholds.ts';
 import type { CheckId } from '../../model/core/check-id.ts';
@@ -20,7 +21,7 @@ import { buildViewFamilies, toSubjectLabels } from '../../report/metrics/view-fa
 import { kernelFs } from '../../system/guarded-fs/deferred-fs.ts';
 import { repeatEvery } from '../../system/repeat.ts';
 import { sum } from '../../util/math.ts';
-import { toRoutingLabels } from '../state/alert-labels.ts';
+import { toGroupLabels, toRoutingLabels } from '../state/alert-labels.ts';
 import { type DaemonState, getHealthStatus, isLoopStalled, toAlertCountKey } from '../state/daemon-state.ts';
 import type { HttpTraffic } from './traffic.ts';
 
@@ -83,8 +84,12 @@ export function collectDaemonMetrics(daemonState: DaemonState, runtime: RuntimeI
   ];
 }
 
-function collectAlertMetrics({ firing, grouped, totals, view, runbookPage }: DaemonState): readonly ExportedFamily[] {
+function collectAlertMetrics(daemonState: DaemonState): readonly ExportedFamily[] {
+  const { cluster, firing, grouped, routed, totals, view, runbookPage } = daemonState;
   return [
+    gaugeFamily('etcdoc_cluster_name_info', 'The name that alerts give the cluster; always 1.', [
+      [{ etcdoc_cluster: cluster }, 1],
+    ]),
     gaugeFamily(
       'etcdoc_runbook_info',
       'The runbook page that alerts link to; always 1.',
@@ -97,14 +102,19 @@ function collectAlertMetrics({ firing, grouped, totals, view, runbookPage }: Dae
     ),
     gaugeFamily(
       'etcdoc_alert_grouped',
-      'Firing alerts, with labels that stay the same while the problem lasts. The shipped rules read these.',
-      grouped.map((alert) => [{ ...toRoutingLabels(alert), ...toSubjectLabels(alert.first.alert) }, 1]),
+      'Firing alerts, with labels that stay the same while the problem lasts.',
+      grouped.map((alert) => [{ ...toGroupLabels(alert), ...toSubjectLabels(alert.first.alert) }, 1]),
     ),
     gaugeFamily(
       'etcdoc_alert_info',
       'The cause and the first step of each firing alert. The value is higher if this daemon knows more about it.',
       // The map merges the two entries of a warning that became critical.
       new Map(grouped.map((alert) => [alert.first.alert.key, toAlertInfo(alert)])).values(),
+    ),
+    gaugeFamily(
+      'etcdoc_notification',
+      'Firing alerts, and critical ones that ended in the last five minutes. The shipped rules read these.',
+      routed.map(toNotificationSeries),
     ),
     counterFamily(
       'etcdoc_alerts_total',
@@ -125,6 +135,13 @@ function toAlertInfo({ first: { alert }, current }: GroupedAlert) {
   const { cause } = current;
   const score = cause ? confidenceScores[cause.confidence] + Number(cause.hasLocalReason === true) : 1;
   return [{ check: alert.check, ...toSubjectLabels(alert), ...describePublicAlert(current) }, score] as const;
+}
+
+/** The rules take the text with the highest value, so a daemon that still sees the problem comes first. */
+function toNotificationSeries(alert: RoutedAlert) {
+  const [info, score] = toAlertInfo(alert);
+  const labels = { ...toRoutingLabels(alert), ...info, summary: `${formatEndNote(alert)}${info.summary}` };
+  return [labels, alert.endedAt === undefined ? score : score / 10] as const;
 }
 
 const listCheckIds = (view: DaemonState['view']): readonly CheckId[] =>

@@ -98,6 +98,7 @@ function toAlertEntry(notification: AlertNotification, node: string): DaemonLogE
       threshold: threshold ?? null,
       for: alert.forSeconds ?? 0,
       since: formatIsoTime(alert.raisedAt),
+      duration: firing ? undefined : getAlertSeconds(notification),
       message,
       cause: cause?.cause,
       causeText: cause && formatCause(cause),
@@ -116,8 +117,12 @@ function toAlertEntry(notification: AlertNotification, node: string): DaemonLogE
 function formatMessage(notification: AlertNotification): string {
   const { alert, state } = notification;
   if (state === 'firing') return formatFiring(notification);
-  return describeResolvedAlert(alert, Math.max(0, ((alert.clearedAt ?? alert.raisedAt) - alert.raisedAt) / 1000));
+  return describeResolvedAlert(alert, getAlertSeconds(notification));
 }
+
+/** How long a resolved alert lasted. */
+export const getAlertSeconds = ({ alert: { raisedAt, clearedAt = raisedAt } }: AlertNotification): number =>
+  Math.max(0, clearedAt - raisedAt) / 1000;
 
 /** Adds "was:" if the finding is gone or cannot be measured now. */
 export const formatFiring = ({ alert, isFindingGone }: AlertNotification): string =>

@@ -1,6 +1,5 @@
 import * as z from 'zod';
-import type { GroupedAlert } from '../../model/alerts/alert-groups.ts';
-import type { AlertNotification } from '../../model/alerts/notification.ts';
+import { formatEndNote, type RoutedAlert } from '../../model/alerts/alert-hold.ts';
 import { formatStep } from '../../model/core/step.ts';
 import { formatCause } from '../../model/view/cause.ts';
 import { capitalize } from '../../util/strings.ts';
@@ -8,7 +7,7 @@ import { formatIsoTime } from '../../util/time.ts';
 import { formatFirstStep } from '../log/daemon-log.ts';
 import { toRoutingLabels } from '../state/alert-labels.ts';
 import { sumDeliveries } from '../state/daemon-state.ts';
-import { type AlertOutput, createDelivery, getDeliveryLimits, type OutputContext } from './delivery.ts';
+import { type AlertOutput, createDelivery, deliveryLimits, getDeliveryLimits, type OutputContext } from './delivery.ts';
 import type { AlertMessage } from './queue.ts';
 import {
   checkReceiver,
@@ -52,6 +51,11 @@ export const defaultResendSeconds = 60;
 /** An alert expires after this many resend intervals, which tolerates three lost resends in a row. */
 const expiryIntervals = 4;
 const batchSize = 64;
+/**
+ * An ended alert resolves this long after Alertmanager has accepted it. By then its group has notified, and the other
+ * daemons have seen the end too, so none of them fires it again.
+ */
+export const endedAlertSeconds = 45;
 
 type Labels = Readonly<Record<string, string>>;
 
@@ -64,7 +68,7 @@ type SentAlert = {
   readonly endsAt?: string;
 };
 
-type FiringMessage = AlertMessage<SentAlert> & Pick<GroupedAlert, 'current'>;
+type FiringMessage = AlertMessage<SentAlert> & { readonly alert: RoutedAlert };
 
 /** Sends alerts when they change, and periodically while they fire, because Alertmanager expires them otherwise. */
 export function openAlertmanager(config: AlertmanagerConfig, context: OutputContext): AlertOutput {
@@ -75,54 +79,84 @@ export function openAlertmanager(config: AlertmanagerConfig, context: OutputCont
   const resendMs = resendSeconds * 1000;
   const deliveries = config.urls.map((base) => {
     const url = toAlertsUrl(base);
-    return createDelivery<SentAlert>({
+    return createDelivery<AlertMessage<SentAlert>>({
       batchSize,
       limits: getDeliveryLimits(config.timeout_seconds),
-      send: (alerts, signal) =>
-        postToReceiver(config, url, { body: formatBody(alerts, resendMs) }, `etcdoc/${context.version}`, signal),
+      send: (messages, signal) => post(url, messages, signal),
     });
   });
-  /** The last message for each firing alert, by its labels. */
+  /** The last message for each alert that is not resolved, by its labels. */
   let sent = new Map<string, FiringMessage>();
+  /** When an Alertmanager accepted each of those that have ended, in monotonic ms. */
+  const acceptedMono = new WeakMap<FiringMessage, number>();
+  /** The daemon lists an ended alert for minutes, but this output takes it once. */
+  const takenEnded = new WeakSet<RoutedAlert>();
 
-  function toFiring(alert: GroupedAlert): FiringMessage {
-    const { first, current } = alert;
+  async function post(url: URL, queued: readonly AlertMessage<SentAlert>[], signal: AbortSignal) {
+    // An alert can end while it is queued, and Alertmanager notifies with the first text that it gets.
+    const latest = queued.map(({ key, state }) => (state === 'firing' ? sent.get(key) : undefined));
+    const alerts = queued.map((message, index) => (latest[index] ?? message).content);
+    const body = formatBody(alerts, resendMs);
+    const result = await postToReceiver(config, url, { body }, `etcdoc/${context.version}`, signal);
+    if (result.kind !== 'sent') return result;
+    for (const message of latest)
+      if (message?.alert.endedAt !== undefined) acceptedMono.getOrInsert(message, performance.now());
+    return result;
+  }
+
+  function toFiring(alert: RoutedAlert): FiringMessage {
     const labels = buildAlertLabels(alert, context.node, extraLabels);
-    const annotations = buildAnnotations(current, context.node);
+    const annotations = buildAnnotations(alert, context.node);
     // With the earlier time of the finding, Alertmanager would skip `group_wait`, in which the daemons' alerts merge.
-    const content = { labels, annotations, startsAt: formatIsoTime(first.at) };
+    const content = { labels, annotations, startsAt: formatIsoTime(alert.first.at) };
     const key = JSON.stringify(labels);
-    return { key, state: 'firing', occasion: sent.has(key) ? 'repeated' : 'raised', content, current };
+    return { key, state: 'firing', occasion: sent.has(key) ? 'repeated' : 'raised', content, alert };
   }
 
   /**
    * Alertmanager keeps the annotations that arrive last. The daemon on a member's host knows the most about that
    * member, so it repeats its own with every sample.
    */
-  function hasNews({ key, current }: FiringMessage): boolean {
-    const before = sent.get(key);
-    if (before === undefined || before.current.cause?.cause !== current.cause?.cause) return true;
-    if (current.cause?.hasLocalReason) return true;
+  function hasNews({ key, alert: { current, endedAt } }: FiringMessage): boolean {
+    const before = sent.get(key)?.alert;
+    if (before === undefined || before.endedAt !== endedAt) return true;
+    if (before.current.cause?.cause !== current.cause?.cause || current.cause?.hasLocalReason) return true;
     const { localId } = context.getState();
     return localId !== undefined && (current.cause?.subject ?? current.memberId) === localId;
   }
 
+  function isAwaitingNotification(message: FiringMessage): boolean {
+    const { endedAt } = message.alert;
+    if (endedAt === undefined || Date.now() - endedAt > deliveryLimits.maxCriticalAgeMs) return false;
+    const now = performance.now();
+    return now - (acceptedMono.get(message) ?? now) < endedAlertSeconds * 1000;
+  }
+
+  function takeUpdates(): readonly FiringMessage[] {
+    const alerts = context.getState().routed.filter((alert) => !takenEnded.has(alert));
+    for (const alert of alerts) if (alert.endedAt !== undefined) takenEnded.add(alert);
+    // A primary alert goes first, so that it inhibits its symptoms from their start.
+    return alerts.toSorted((a, b) => Number(a.isSymptom) - Number(b.isSymptom)).map(toFiring);
+  }
+
   function deliver(messages: readonly AlertMessage<SentAlert>[]): void {
-    for (const delivery of deliveries) delivery.enqueue(messages);
+    for (const delivery of deliveries) delivery.enqueue(messages.map((message) => ({ ...message, content: message })));
   }
 
   function enqueue(): void {
-    // A primary alert goes first, so that it inhibits its symptoms from their start.
-    const alerts = context.getState().grouped.toSorted((a, b) => Number(a.isSymptom) - Number(b.isSymptom));
-    const firing = new Map(alerts.map(toFiring).map((message) => [message.key, message]));
-    const ended = [...sent.values()].filter(({ key }) => !firing.has(key));
-    deliver([...firing.values().filter(hasNews), ...ended.toReversed().map(toResolved)]);
-    sent = firing;
+    const updates = takeUpdates();
+    const kept = [...sent.values().filter(isAwaitingNotification), ...updates];
+    const next = new Map(kept.map((message) => [message.key, message]));
+    const resolved = [...sent.values()].filter(({ key }) => !next.has(key));
+    const messages = [...updates.filter(hasNews), ...resolved.toReversed().map(toResolved)];
+    sent = next;
+    deliver(messages);
   }
 
   enqueue();
   const resendTimer = setInterval(() => {
-    deliver([...sent.values()].map((message) => ({ ...message, occasion: 'repeated' })));
+    const due = [...sent.values()].filter((message) => !acceptedMono.has(message));
+    deliver(due.map((message) => ({ ...message, occasion: 'repeated' })));
   }, resendMs);
 
   return {
@@ -164,28 +198,31 @@ export function toAlertName(check: string): string {
  * Every daemon must produce the same labels, so that Alertmanager merges their alerts. The node and endpoint differ
  * between daemons, so they are labels only if the cluster or member is unknown.
  */
-function buildAlertLabels(grouped: GroupedAlert, node: string, extraLabels: Labels) {
-  const { alert, clusterId, memberId, endpoint } = grouped.first;
+function buildAlertLabels(routed: RoutedAlert, node: string, extraLabels: Labels) {
+  const { alert, clusterId, memberId, endpoint } = routed.first;
   const isClusterAlert = alert.subject === 'cluster';
-  const isIdentified = clusterId !== undefined && (isClusterAlert || memberId !== undefined);
+  // Without a member list, only rejected writes are known to concern more than the local member.
+  const isClusterWide = routed.group === 'outage' && alert.check !== 'no-leader';
+  const isIdentified = clusterId === undefined ? isClusterWide : isClusterAlert || memberId !== undefined;
   return omitEmpty({
     alertname: toAlertName(alert.check),
-    ...toRoutingLabels(grouped),
+    ...toRoutingLabels(routed),
     member: isClusterAlert ? undefined : toSafeText(alert.subjectName),
-    cluster: clusterId,
+    cluster: routed.cluster,
     node: isIdentified ? undefined : toSafeText(node),
     endpoint: isIdentified || endpoint === undefined ? undefined : toSafeText(endpoint),
     ...extraLabels,
   });
 }
 
-function buildAnnotations(notification: AlertNotification, node: string) {
+function buildAnnotations(routed: RoutedAlert, node: string) {
+  const { current: notification } = routed;
   const { alert, cause, endpoint, runbook } = notification;
   const { finding } = alert;
   const symptom = summarizeAlert(notification, node);
   return omitEmpty({
-    summary: cause ? toSafeText(formatCause(cause)) : symptom,
-    description: `${symptom}. ${toSafeText(formatFirstStep(notification))}`,
+    summary: `${formatEndNote(routed)}${cause ? toSafeText(formatCause(cause)) : symptom}`,
+    description: `${formatEndNote(routed)}${symptom}. ${toSafeText(formatFirstStep(notification))}`,
     cause: cause && toSafeText(`${cause.cause}: ${formatCause(cause)}`),
     next: cause?.next.map((step) => toSafeText(formatStep(step))).join('\n'),
     remedy: toSafeText(formatStep(finding.remedy)),

@@ -20,7 +20,7 @@ export type AlertOutput = {
 export type OutputContext = {
   readonly node: string;
   readonly version: string;
-  readonly getState: () => Pick<DaemonState, 'grouped' | 'localId'>;
+  readonly getState: () => Pick<DaemonState, 'routed' | 'localId'>;
   /** NODE_NAME, POD_NAME, POD_NAMESPACE, POD_UID and the address of the Kubernetes API. */
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** The directory with the pod's token and CA. */
@@ -37,9 +37,10 @@ export const deliveryLimits = {
   /** Per attempt, from the DNS lookup to the end of the response. */
   timeoutMs: 5_000,
   maxQueued: 256,
-  /** A message fails for good after this many attempts, or at this age. */
+  /** A message fails after this many attempts, or at this age. A critical one is retried until `maxCriticalAgeMs`. */
   maxAttempts: 10,
   maxAgeMs: 10 * 60_000,
+  maxCriticalAgeMs: 24 * 3_600_000,
   minBackoffMs: 1_000,
   maxBackoffMs: 60_000,
   maxRetryAfterMs: 120_000,
@@ -65,7 +66,7 @@ type DeliveryOptions<T> = {
 
 /** Sends messages in order, one attempt at a time, and retries transient failures with backoff. */
 export function createDelivery<T>({ batchSize, send, limits }: DeliveryOptions<T>): Delivery<T> {
-  const queue = createMessageQueue<T>(limits.maxQueued);
+  const queue = createMessageQueue<T>(limits.maxQueued, limits.maxCriticalAgeMs - limits.maxAgeMs);
   let sent = 0;
   let failed = 0;
   let failureStreak = 0;

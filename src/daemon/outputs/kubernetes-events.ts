@@ -5,7 +5,9 @@ import type { AlertNotification } from '../../model/alerts/notification.ts';
 import { formatCause } from '../../model/view/cause.ts';
 import { UsageError } from '../../text/errors.ts';
 import { joinHostPort } from '../../util/address.ts';
+import { formatDuration } from '../../util/format.ts';
 import { formatIsoTime } from '../../util/time.ts';
+import { getAlertSeconds } from '../log/daemon-log.ts';
 import { type AlertOutput, createDelivery, getDeliveryLimits, type OutputContext } from './delivery.ts';
 import { toAlertMessage } from './queue.ts';
 import { checkReceiver, postToReceiver, summarizeAlert, timeoutKeys, toSafeText, truncateToBytes } from './receiver.ts';
@@ -115,7 +117,8 @@ export function toKubeEvent(
     .digest('hex');
   const firing = state === 'firing';
   const causeSuffix = firing && cause ? `; ${toSafeText(`${cause.cause}: ${formatCause(cause)}`)}` : '';
-  const note = `${notification.severity} ${alert.check}: ${summarizeAlert(notification, node)}${causeSuffix}`;
+  const suffix = firing ? causeSuffix : `; duration: ${formatDuration(getAlertSeconds(notification))}`;
+  const note = `${notification.severity} ${alert.check}: ${summarizeAlert(notification, node)}${suffix}`;
   const link = runbook === undefined ? '' : `; runbook: ${runbook}`;
   return {
     apiVersion: 'events.k8s.io/v1',

@@ -1,4 +1,5 @@
 import type { GroupedAlert } from '../../model/alerts/alert-groups.ts';
+import type { RoutedAlert } from '../../model/alerts/alert-hold.ts';
 import type { AlertNotification, Heartbeat } from '../../model/alerts/notification.ts';
 import type { Severity } from '../../model/core/severity.ts';
 import type { ClusterSample, ErrorKind } from '../../model/sample/sample.ts';
@@ -13,6 +14,8 @@ export type DaemonState = {
   readonly scope: 'local' | 'cluster';
   /** `NODE_NAME`, or else the host name. */
   readonly node: string;
+  /** The name that alerts give the cluster. */
+  readonly cluster: string;
   /** The newest sample and the view derived from it; undefined before the first. */
   readonly sample: ClusterSample | undefined;
   readonly view: ClusterView | undefined;
@@ -22,10 +25,14 @@ export type DaemonState = {
   readonly isWaitingForEtcd?: boolean | undefined;
   /** Counts from startup before the first sample. Uses the monotonic clock. */
   readonly secondsSinceSample: () => number;
+  /** The longest time between two samples that the interval and the deadlines of a poll explain. */
+  readonly staleSeconds: number;
   /** Firing alerts, worst first, including those about the daemon itself. */
   readonly firing: readonly AlertNotification[];
-  /** The same alerts for Prometheus and Alertmanager, with one primary alert per problem. */
+  /** The same alerts with one primary alert per problem. */
   readonly grouped: readonly GroupedAlert[];
+  /** Those for Prometheus and Alertmanager, including the critical ones that have just ended. */
+  readonly routed: readonly RoutedAlert[];
   /** Without the setting, undefined until the daemon listens. */
   readonly runbookPage?: RunbookPage | undefined;
   readonly totals: DaemonTotals;
@@ -73,9 +80,5 @@ export function getHealthStatus(daemonState: DaemonState): Heartbeat['status'] {
 }
 
 export function isLoopStalled(daemonState: DaemonState): boolean {
-  return daemonState.secondsSinceSample() > getStaleSeconds(daemonState);
-}
-
-export function getStaleSeconds({ intervalSeconds }: DaemonState): number {
-  return 3 * intervalSeconds;
+  return daemonState.secondsSinceSample() > daemonState.staleSeconds;
 }

@@ -39,6 +39,8 @@ export function getAlertDelay(
 ): number {
   const delay = alertDelays?.[finding.check];
   if (alertDelays === undefined || delay !== undefined || finding.severity === 'critical') return delay ?? fallback;
+  // A delay waits for one restart to finish, and a series of failures is another problem.
+  if (finding.check === 'repeated-failure') return fallback;
   const checks = causes.find(({ explains }) => explains.includes(finding))?.because ?? [];
   return checks.length === 0
     ? fallback

@@ -19,6 +19,8 @@ export type GroupedAlert = {
   readonly group: AlertGroup;
   /** A primary alert already reports the same problem, so this one must not notify. */
   readonly isSymptom: boolean;
+  /** Another alert reports this problem. That also holds for an early sign, which keeps the labels of a primary alert. */
+  readonly isCovered: boolean;
   /** What is wrong now. While the alert's own finding is away, this is the alert that continues the problem. */
   readonly current: AlertNotification;
 };
@@ -57,7 +59,8 @@ export function createAlertGrouper(): (firing: readonly AlertNotification[], mon
     const { key } = alert.alert;
     if (entries.has(`${key} critical`) || entries.has(`${key} ${alert.severity}`)) return;
     const entry = createEntry(alert, mono);
-    const canBeAfterEffect = entry.severity === 'warning' || entry.group === 'performance';
+    const canBeAfterEffect =
+      entry.severity === 'warning' || entry.group === 'performance' || alert.alert.check === 'quorum-margin';
     entry.primary =
       findPrimary(entry, mono) ?? ended.find((earlier) => canBeAfterEffect && covers(earlier, entry, mono));
     entry.isSymptom = entry.primary !== undefined;
@@ -128,14 +131,20 @@ export function createAlertGrouper(): (firing: readonly AlertNotification[], mon
     for (const entry of [...entries.values()].sort((a, b) => compareAlerts(a.current, b.current)))
       reassign(entry, mono);
     // A symptom is left out while it settles, because no alert would inhibit it.
-    return [...entries.values()]
-      .filter(({ primary }) => primary?.endedMono === undefined)
-      .map(({ first, severity, group, isSymptom, current }) => ({ first, severity, group, isSymptom, current }));
+    return [...entries.values()].filter(({ primary }) => primary?.endedMono === undefined).map(toGroupedAlert);
   };
 }
 
-const getAlertGroup = ({ alert }: AlertNotification): AlertGroup =>
-  alert.finding.isUsual ? 'baseline' : getCheckGroup(findCheck(alert.check) ?? { runbook: 'your-own-threshold' });
+function toGroupedAlert({ first, severity, group, isSymptom, primary, current }: Entry): GroupedAlert {
+  return { first, severity, group, isSymptom, isCovered: primary !== undefined, current };
+}
+
+function getAlertGroup({ alert, clusterId }: AlertNotification): AlertGroup {
+  if (alert.finding.isUsual) return 'baseline';
+  // Without a member list, this is the only sign of a lost quorum.
+  if (alert.check === 'no-leader' && alert.subject === 'cluster' && clusterId === undefined) return 'outage';
+  return getCheckGroup(findCheck(alert.check) ?? { runbook: 'your-own-threshold' });
+}
 
 function createEntry(alert: AlertNotification, mono: number): Entry {
   const causes = new Set(alert.cause && [toCauseKey(alert)]);
@@ -183,7 +192,7 @@ function isLikelyEffect(primary: Entry, { group, severity, current }: Entry): bo
   if (isAcute(group) && isSameMember(primary.first, current)) return true;
   // The diagnosis of a slow cluster wavers between its disks, CPUs and network.
   if (group === 'performance') return primary.group !== 'availability' || current.cause === undefined;
-  if (severity !== 'warning') return false;
+  if (severity !== 'warning') return primary.first.alert.check === 'quorum-lost' && group === 'availability';
   // Members return from an outage one by one.
   return current.cause === undefined || (group === 'availability' && primary.group === 'outage');
 }

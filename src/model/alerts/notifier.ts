@@ -2,8 +2,10 @@ import { isDue } from '../../util/time.ts';
 import { findCause } from '../causes/causes.ts';
 import { nonAlertingChecks } from '../checks/checks.ts';
 import { compareSeverity, type Severity } from '../core/severity.ts';
+import { timings } from '../core/timings.ts';
 import { formatStatusLine } from '../summary/status-line.ts';
-import type { Alert } from '../view/finding.ts';
+import type { Alert, Finding } from '../view/finding.ts';
+import { countToleratedFailures, isVoter } from '../view/quorum.ts';
 import type { ClusterView } from '../view/view.ts';
 import { classifyAlertChange, hasFinding } from './alerts.ts';
 import type { AlertNotification, Heartbeat, QuietNotification } from './notification.ts';
@@ -28,6 +30,8 @@ type FiringAlert = {
   /** The severity at the last change or report, used to detect escalation. */
   readonly severity: Severity;
   readonly reportedMono: number;
+  /** The alert cannot resolve before this wall time, although a sample's time is the start of its poll. */
+  readonly firedAt: number;
   /** A notification has named a local reason. The log often shows one only after the alert has fired. */
   readonly isExplained?: boolean | undefined;
   readonly goneMono?: number | undefined;
@@ -41,7 +45,7 @@ export function createNotifier(repeatSeconds: number): Notifier {
 
   function updatePresent(alert: Alert, view: ClusterView, mono: number): AlertNotification | [] {
     const before = firing.get(alert.key);
-    const { severity } = alert.finding;
+    const severity = getAlertSeverity(alert, view);
     const last = before && { ...before.notification.alert, severity: before.severity };
     const current = { ...alert, raisedAt: Math.min(alert.raisedAt, last?.raisedAt ?? alert.raisedAt) };
     const change = classifyAlertChange(last ?? ended.get(alert.key), { ...current, severity });
@@ -53,7 +57,7 @@ export function createNotifier(repeatSeconds: number): Notifier {
       return [];
     }
     const notification = toFiring(view, current, change ?? 'repeated');
-    firing.set(alert.key, { notification, severity, isExplained, reportedMono: mono });
+    firing.set(alert.key, { notification, severity, isExplained, reportedMono: mono, firedAt: view.at });
     return notification;
   }
 
@@ -65,10 +69,11 @@ export function createNotifier(repeatSeconds: number): Notifier {
       firing.set(key, { ...before, notification: { ...notification, isFindingGone: true }, goneMono });
       return [];
     }
-    const alert = toResolvedAlert(view, notification.alert);
+    const at = Math.max(view.at, before.firedAt + 1);
+    const alert = toResolvedAlert(view, notification.alert, at);
     firing.delete(key);
     ended.set(key, alert);
-    return { ...notification, at: view.at, state: 'resolved', occasion: 'cleared', alert };
+    return { ...notification, at, state: 'resolved', occasion: 'cleared', alert };
   }
 
   return {
@@ -92,13 +97,16 @@ export function createNotifier(repeatSeconds: number): Notifier {
     },
     raiseSelfAlert(alert, at, mono) {
       const before = firing.get(alert.key);
-      if (before && mono - before.reportedMono < repeatSeconds * 1000) return [];
+      if (before && mono - before.reportedMono < repeatSeconds * 1000) {
+        firing.set(alert.key, { ...before, firedAt: at });
+        return [];
+      }
       const { severity } = alert.finding;
       const occasion = before ? 'repeated' : 'raised';
       const notification: AlertNotification = { kind: 'alert', at, state: 'firing', occasion, alert, severity };
       // Insert it first, so that its resolution is reported before the others.
       firing.delete(alert.key);
-      firing = new Map([[alert.key, { notification, severity, reportedMono: mono }], ...firing]);
+      firing = new Map([[alert.key, { notification, severity, reportedMono: mono, firedAt: at }], ...firing]);
       return [notification];
     },
     get firing() {
@@ -120,7 +128,7 @@ function toFiring(view: ClusterView, alert: Alert, occasion: AlertNotification['
     occasion,
     alert,
     isFindingGone: !hasFinding(alert, view),
-    severity: alert.finding.severity,
+    severity: getAlertSeverity(alert, view),
     clusterId: view.clusterId,
     memberId: alert.finding.subjectType === 'member' ? alert.subject : undefined,
     endpoint: findEndpoint(view, alert),
@@ -128,14 +136,20 @@ function toFiring(view: ClusterView, alert: Alert, occasion: AlertNotification['
   };
 }
 
+/** A voter in a crash loop pages, although it is up in some samples and `member-down` can have a delay. */
+function getAlertSeverity({ check, subject, finding }: Alert, { members }: ClusterView): Severity {
+  const member = check === 'repeated-failure' ? members.find(({ id }) => id === subject) : undefined;
+  return member?.state.kind === 'crash-looping' && isVoter(member) ? 'critical' : finding.severity;
+}
+
 function findEndpoint({ members, endpoints }: ClusterView, { check, subject }: Alert): string | undefined {
   if (check === 'endpoint-down') return endpoints[0]?.endpoint;
   return members.find(({ id }) => id === subject)?.sample.endpoint;
 }
 
-function toResolvedAlert(view: ClusterView, last: Alert): Alert {
+function toResolvedAlert(view: ClusterView, last: Alert, at: number): Alert {
   const ended = view.alerts.find((alert) => alert.key === last.key && alert.clearedAt !== undefined);
-  return { ...last, ...ended, clearedAt: ended?.clearedAt ?? view.at, raisedAt: last.raisedAt };
+  return { ...last, ...ended, clearedAt: ended?.clearedAt ?? at, raisedAt: last.raisedAt };
 }
 
 /** `summary` defaults to the status line. */
@@ -168,6 +182,15 @@ export function createQuietNotifier(): (view: ClusterView) => readonly QuietNoti
   };
 }
 
-/** A suspected restart is not sent yet, unless it costs quorum. */
-const isInGracePeriod = (alert: Alert, { causes, quorum }: ClusterView): boolean =>
-  findCause(alert, causes)?.severity === 'info' && quorum.healthy >= quorum.needed;
+/** An election is not sent yet. Nor is a suspected restart, unless it costs quorum. */
+function isInGracePeriod(alert: Alert, view: ClusterView): boolean {
+  const { causes, quorum, findings } = view;
+  if (quorum.state === 'lost') return false;
+  if (isElection(alert.finding)) return true;
+  const hasMajority =
+    quorum.healthy >= quorum.needed || (findings.some(isElection) && countToleratedFailures(view) >= 0);
+  return hasMajority && findCause(alert, causes)?.severity === 'info';
+}
+
+const isElection = ({ check, subject, value }: Finding): boolean =>
+  check === 'no-leader' && subject === 'cluster' && value !== undefined && value < timings.electionSeconds;

@@ -32,6 +32,12 @@ afterAll(() => Promise.all([cluster?.stop(), alertmanager?.remove(), webhook?.cl
 
 const getHost = ({ clientUrl }: LabMember) => new URL(clientUrl).hostname;
 
+/** An ended alert stays in Alertmanager for a while. */
+async function listCurrentAlerts() {
+  const alerts = await alertmanager.active('EtcdAlarmNospace');
+  return alerts.filter(({ annotations }) => !annotations.summary?.startsWith('Ended at'));
+}
+
 async function startOn(member: LabMember, port: number, serve: object) {
   const config = join(cluster.directory, `${member.name}.json`);
   writeFileSync(config, JSON.stringify({ serve: { interval: 0.5, ...serve } }));
@@ -73,9 +79,10 @@ test.each(cases)('both other daemons deliver a critical alert if daemon $index $
   expect(listPosts('firing').map(({ node }) => node)).toEqual(expect.arrayContaining(others.map(({ name }) => name)));
   const identities = listPosts('firing').map((post) => `${post.clusterId} ${post.member} ${post.severity}`);
   expect([...new Set(identities)]).toEqual([`${(await absent.api.status()).clusterId} cluster critical`]);
-  await eventually(async () => (await alertmanager.active('EtcdAlarmNospace')).length === 1, { label: 'one alert' });
+  await eventually(async () => (await listCurrentAlerts()).length === 1, { label: 'one alert' });
 
   await absent.api.disarmAlarm(absent.id, 'NOSPACE');
   await eventually(() => listPosts('resolved').length === 2, { label: 'a resolution from each daemon' });
-  await eventually(async () => (await alertmanager.active('EtcdAlarmNospace')).length === 0, { label: 'no alert' });
+  expect(listPosts('resolved').map(({ duration }) => duration)).toEqual([expect.any(Number), expect.any(Number)]);
+  await eventually(async () => (await listCurrentAlerts()).length === 0, { label: 'no current alert' });
 });

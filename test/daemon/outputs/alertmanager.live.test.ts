@@ -2,11 +2,15 @@ import { mkdtempSync, writeFileSync } from 'node:fs';
 import { request } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
 import { removeAtExit, removeDirectory } from '../../../lab/children.ts';
 import { createAuthority, issueServerCert, writeAuthority, writePem } from '../../../lab/cluster/certificates.ts';
 import { eventually } from '../../../lab/wait.ts';
-import { type AlertmanagerConfig, openAlertmanager } from '../../../src/daemon/outputs/alertmanager.ts';
+import {
+  type AlertmanagerConfig,
+  endedAlertSeconds,
+  openAlertmanager,
+} from '../../../src/daemon/outputs/alertmanager.ts';
 import type { AlertOutput, OutputContext } from '../../../src/daemon/outputs/delivery.ts';
 import type { AlertNotification } from '../../../src/model/alerts/notification.ts';
 import { type AlertmanagerServer, startAlertmanager } from './alertmanager-server.ts';
@@ -52,6 +56,7 @@ describe('a real Alertmanager', () => {
     expect(shown.labels).toEqual({
       ...{ alertname: 'EtcdWalFsyncP99', check: 'wal-fsync-p99', severity: 'warning', member: 'cp-1' },
       ...{ cluster: '9c1f2b71d04ae3f5', team: 'storage', namespace: 'monitoring', etcdoc_group: 'performance' },
+      etcdoc_cluster: '9c1f2b71d04ae3f5',
     });
     expect(shown.annotations).toEqual({
       summary: 'cp-1 has a slow disk',
@@ -77,19 +82,50 @@ describe('a real Alertmanager', () => {
     const [one, two] = ['node-a', 'node-b'].map((node) => open({}, makeOutputContext({ node }, daemonState)));
     await eventually(() => (one?.getCounts().sent ?? 0) > 1 && (two?.getCounts().sent ?? 0) > 1, longWait);
     const shown = await waitForSingleAlert('EtcdQuorumLost');
-    expect(Object.keys(shown.labels).sort()).toEqual(['alertname', 'check', 'cluster', 'etcdoc_group', 'severity']);
+    expect(Object.keys(shown.labels).sort()).toEqual([
+      'alertname',
+      'check',
+      'cluster',
+      'etcdoc_cluster',
+      'etcdoc_group',
+      'severity',
+    ]);
   });
 
   test('receives an unchanged alert again after a restart', async () => {
-    const firing = [makeNotification({ check: 'no-leader', subject: 'cluster', severity: 'critical' })];
+    const firing = [makeNotification({ check: 'nothing-committed', subject: 'cluster', severity: 'critical' })];
     open(
       {},
       makeOutputContext({}, () => firing),
     ).enqueue(firing);
-    await waitForSingleAlert('EtcdNoLeader');
+    await waitForSingleAlert('EtcdNothingCommitted');
     await server.kill();
     await server.start();
-    await waitForSingleAlert('EtcdNoLeader');
+    await waitForSingleAlert('EtcdNothingCommitted');
+  });
+
+  test('notifies once of a critical alert that ended while it was down, with the length', async () => {
+    await server.kill();
+    const firing = [makeNotification({ check: 'alarm-corrupt', subject: 'cluster', severity: 'critical' })];
+    const output = open(
+      {},
+      makeOutputContext({}, () => firing),
+    );
+    await eventually(() => output.problem() !== undefined);
+    firing.length = 0;
+    output.enqueue([]);
+    await server.start();
+    await eventually(() => server.forwarded('EtcdAlarmCorrupt').length > 0, longWait);
+    const summary = expect.stringMatching(/^Ended at \S+, observed for \d+s\. /);
+    expect(server.forwarded('EtcdAlarmCorrupt')).toMatchObject([{ status: 'firing', annotations: { summary } }]);
+    output.enqueue([]);
+    await waitForSingleAlert('EtcdAlarmCorrupt');
+
+    const later = performance.now() + endedAlertSeconds * 1000;
+    const clock = vi.spyOn(performance, 'now').mockReturnValue(later);
+    output.enqueue([]);
+    clock.mockRestore();
+    await eventually(() => server.forwarded('EtcdAlarmCorrupt').at(-1)?.status === 'resolved', longWait);
   });
 
   test('keeps a warning that becomes critical, and adds a critical alert', async () => {

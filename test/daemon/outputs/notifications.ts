@@ -1,5 +1,6 @@
 import type { OutputContext } from '../../../src/daemon/outputs/delivery.ts';
 import { createAlertGrouper } from '../../../src/model/alerts/alert-groups.ts';
+import { createAlertHolder } from '../../../src/model/alerts/alert-hold.ts';
 import type { AlertNotification } from '../../../src/model/alerts/notification.ts';
 import type { CheckId } from '../../../src/model/core/check-id.ts';
 import type { Severity } from '../../../src/model/core/severity.ts';
@@ -65,11 +66,15 @@ export function makeOutputContext(
   firing: () => readonly AlertNotification[] = () => [],
 ): OutputContext {
   const groupAlerts = createAlertGrouper();
+  const holdAlerts = createAlertHolder();
   return {
     node: 'node-a',
     version: '0.0.0',
     environment: {},
-    getState: () => ({ localId: undefined, grouped: groupAlerts(firing(), performance.now()) }),
+    getState: () => {
+      const now = { at: Date.now(), mono: performance.now() };
+      return { localId: undefined, routed: holdAlerts(groupAlerts(firing(), now.mono), '9c1f2b71d04ae3f5', now) };
+    },
     ...changes,
   };
 }

@@ -73,6 +73,30 @@ test('drops an expired or over-retried message together with its resolution', ()
   expect(queue.size()).toBe(0);
 });
 
+describe('a critical message', () => {
+  const critical = (key: string, occasion: Occasion) => ({ ...buildMessage(key, occasion), isCritical: true });
+
+  test('outlasts its attempts and the usual age, and blocks no other alert', () => {
+    const queue = createMessageQueue<string>(9, 100);
+    for (const message of [critical('a', 'raised'), critical('b', 'raised'), critical('a', 'cleared')])
+      queue.add(message, 0);
+    queue.begin(1);
+    expect(queue.requeue(1, 50)).toBe(1);
+    expect(queue.begin(9)).toEqual(['b raised', 'a raised', 'a cleared']);
+    queue.requeue(9, 50);
+    expect(queue.expire(101)).toBe(3);
+  });
+
+  test('is dropped last, even if its alert began as a warning that was dropped', () => {
+    const queue = createMessageQueue<string>(3);
+    queue.add(critical('a', 'raised'), 0);
+    queue.add(buildMessage('b', 'raised'), 0);
+    queue.add(critical('b', 'worse'), 0);
+    queue.add(critical('b', 'cleared'), 0);
+    expect(queue.begin(9)).toEqual(['a raised', 'b worse', 'b cleared']);
+  });
+});
+
 test('stays bounded and never sends a resolution without its firing notification', async () => {
   const step = fc.record({
     key: fc.constantFrom('a', 'b', 'c', 'd'),

@@ -48,6 +48,13 @@ describe('one problem has one primary alert', () => {
     expect(run(300)).toEqual([]);
   });
 
+  test('through a quorum loss whose members return with other diagnoses', () => {
+    const run = startGrouping();
+    const returning = ['member-down c critical member-hung', 'quorum-margin cluster critical member-hung c'];
+    expect(run(30, 'quorum-lost cluster critical', 'member-down c critical')).toEqual(['quorum-lost cluster critical']);
+    expect(run(30, ...returning)).toEqual(['']);
+  });
+
   test('through a crash loop, whose early warning does not return afterwards', () => {
     const run = startGrouping();
     const loop = 'repeated-failure b warning';

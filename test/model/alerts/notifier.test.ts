@@ -1,5 +1,12 @@
 import { describe, expect, test } from 'vitest';
-import { type MemberPlan, makePage, type SamplePlan, sampleCluster } from '../../../lab/samples/samples.ts';
+import {
+  type MemberPlan,
+  makePage,
+  makeSample,
+  type SamplePlan,
+  sampleCluster,
+  startTimeMs,
+} from '../../../lab/samples/samples.ts';
 import type { AlertNotification } from '../../../src/model/alerts/notification.ts';
 import { createHeartbeatClock, createNotifier } from '../../../src/model/alerts/notifier.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
@@ -36,6 +43,60 @@ describe('alert notifications', () => {
     expect(reported()).toContain('cleared resolved critical alarm-nospace cluster');
     expect(reported()).toEqual([]);
     expect(notices.firing).toEqual([]);
+  });
+
+  test('resolve after they fired, even if the clock has stepped back', () => {
+    const notifier = createNotifier(300);
+    const monitor = createMonitor({ windowSeconds: 60 });
+    const [fired] = notifier.update(
+      monitor.push(sampleCluster(0, { c: { status: { errors: ['alarm:NOSPACE'] } } })),
+      0,
+    );
+    const [resolved] = notifier.update({ ...monitor.push(sampleCluster(15)), at: 0 }, 15_000);
+    expect(resolved?.state).toBe('resolved');
+    expect(resolved?.at).toBeGreaterThan(fired?.at ?? Number.NaN);
+  });
+
+  test('wait for an election, but not for a lasting lack of a leader', () => {
+    const { reported } = startWatching(300, 5);
+    const leaderless = { status: { leaderId: undefined }, page: false } as const;
+    const scene = { a: leaderless, b: leaderless, c: leaderless };
+    reported();
+    expect(reported(scene)).toEqual([]);
+    expect(reported(scene)).toContain('raised firing critical no-leader cluster');
+  });
+
+  test('wait for the restart of a leader, even if a sample sees the election', () => {
+    const { reported } = startWatching();
+    const leaderless = { status: { leaderId: undefined }, page: false } as const;
+    for (const scene of [{}, {}, { a: 'down', b: leaderless, c: leaderless }] as const)
+      expect(reported(scene)).toEqual([]);
+  });
+
+  test('are critical for a crash loop, although no sample sees the member down', () => {
+    const { reported } = startWatching();
+    const lines = [-3600, 10, 25, 40].flatMap((startedAt, index) => {
+      const page = makePage(15 * index - startedAt, { process_start_time_seconds: startTimeMs / 1000 + startedAt });
+      return reported({ c: { page } });
+    });
+    expect(lines).toContain('raised firing critical repeated-failure c');
+  });
+
+  test('are critical at the third exit that a metrics-only daemon sees, despite a delay for member-down', () => {
+    const monitor = createMonitor({ windowSeconds: 60, thresholds: { alertDelays: { 'member-down': 120 } } });
+    const notifier = createNotifier(300);
+    const lines = [-3600, undefined, 8, undefined, 18, undefined].map((startedAt, index) => {
+      const seconds = 5 * index;
+      const page =
+        startedAt !== undefined &&
+        makePage(seconds - startedAt, { process_start_time_seconds: startTimeMs / 1000 + startedAt });
+      const sample = makeSample({ seconds, interval: 5, members: { a: { status: false, page } } });
+      const members = sample.members.map((member) => ({ ...member, statusError: undefined }));
+      return notifier
+        .update(monitor.push({ ...sample, clusterId: undefined, members }), sample.mono)
+        .map(formatNotification);
+    });
+    expect(lines).toEqual([[], [], [], [], [], ['raised firing critical repeated-failure a']]);
   });
 
   test('include the cause, endpoint and start time', () => {

@@ -85,7 +85,10 @@ export function createEpisodeTracker(): EpisodeTracker {
   }
 
   function trackOngoing(episode: Episode, sample: ClusterSample, member: MemberSample): void {
-    const isGone = !hasResponded(member) && isConnectionRejected(member.statusError);
+    const { statusError, metricsError } = member;
+    // Without endpoints, only the metrics page is requested.
+    const isRejected = statusError ? isConnectionRejected(statusError) : metricsError?.kind === 'refused';
+    const isGone = !hasResponded(member) && isRejected;
     const exits = isGone ? addExit(episode, sample.at) : episode.exits;
     const failedStarts = isGone ? detectFailedStarts(sample, member, { ...episode, exits }) : [];
     update(episode, {
