@@ -61,7 +61,7 @@ test('confirms only the data of the majority once a difference is visible, and e
     isReachable: fc.boolean(),
     hasHash: fc.boolean(),
   });
-  fc.assert(
+  return fc.assert(
     fc.property(fc.array(state, { minLength: 3, maxLength: 3 }), fc.boolean(), (states, takesHashes) => {
       const members = states.map((entry, index) => ({ ...entry, index, member: view.members[index] ?? a }));
       type Member = (typeof members)[number];

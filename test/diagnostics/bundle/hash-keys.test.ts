@@ -63,7 +63,7 @@ test('/metrics names a resource exactly as a bundle does', () => {
     counter.add({ writes: [{ kind: 'delete', key: Buffer.from(key), bytes: 1 }] });
     return sumWrites([{ seconds: 1, ...counter.flush() }]);
   };
-  fc.assert(
+  return fc.assert(
     fc.property(fc.array(part, { minLength: 1, maxLength: 4 }), (parts) => {
       const key = parts.join('');
       const page = JSON.stringify(buildWriteFamilies(countWrite(key)));

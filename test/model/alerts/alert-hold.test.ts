@@ -55,7 +55,7 @@ test('the early signs of a lost quorum wait for its proof, and are reported if n
 test('an outage outlasts its last sample, and neither inhibits nor merges with a later problem', () => {
   const keys = fc.subarray([lost, 'alarm-nospace cluster', 'member-down b', 'member-down c']);
   const samples = fc.array(fc.tuple(fc.integer({ min: 5, max: 60 }), keys), { maxLength: 30 });
-  fc.assert(
+  return fc.assert(
     fc.property(samples, (plan) => {
       const step = startHolding();
       let before: readonly RoutedAlert[] = [];
