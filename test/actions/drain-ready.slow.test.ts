@@ -26,6 +26,13 @@ const makeRestartedMember =
   (seconds) => ({ page: makePage(seconds - start, { process_start_time_seconds: startTimeMs / 1000 + start }) });
 
 describe('drain-ready', () => {
+  test('takes no hashes, which would block the clients', async () => {
+    const cluster = startFakeCluster();
+    cluster.hooks.hashKv = vi.fn();
+    expect(await runAction(planDrain('b'))).toMatchObject({ status: 'done' });
+    expect(cluster.hooks.hashKv).not.toHaveBeenCalled();
+  });
+
   test("holds the member's lock for 20 minutes after approving the drain", async () => {
     const cluster = startFakeCluster();
     expect(await runAction(planDrain('b'))).toMatchObject({ status: 'done' });
