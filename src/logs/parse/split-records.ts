@@ -70,8 +70,6 @@ export function createRecordSplitter(unwrapper: Unwrapper): ChunkSink {
   function add(chunk: string): void {
     if (overflow === undefined) partial += chunk;
     else overflow.write(chunk, lineNumber);
-    // Zeros do not count toward the limit. A short run stays, so that it still joins the rest in the next chunk.
-    if (partial.length > maxLogLineChars) partial = partial.replace(/\0{9,}/g, nulRun);
     if (partial.length <= maxLogLineChars) return;
     flushBatch();
     joiner.end();
@@ -104,9 +102,12 @@ export function createRecordSplitter(unwrapper: Unwrapper): ChunkSink {
   }
 
   return {
-    write(chunk) {
+    write(text) {
+      const hasZeros = text.includes('\0');
+      // Zeros do not count toward the line limit. A short run stays, so that it still joins the rest in the next chunk.
+      const chunk = hasZeros ? text.replace(/\0{9,}/g, nulRun) : text;
       // One search of a chunk is much cheaper than one per line. Its first line can start in an earlier chunk.
-      const isClean = !hasFormatting(chunk) && !chunk.includes('\0');
+      const isClean = !hasZeros && !hasFormatting(chunk);
       let from = 0;
       for (let end = chunk.indexOf('\n'); end >= 0; end = chunk.indexOf('\n', from)) {
         add(chunk.slice(from, end));

@@ -44,7 +44,8 @@ test("etcdoc's own lines show how far a log reaches, and report no problem", asy
 
 test('the first line after any number of zeros from copytruncate is read', async () => {
   const fatal = makeLogLine(1, 'failed to save Raft hard state and entries', {}, 'fatal');
-  expect((await diagnoseLogs(zeros.repeat(1300) + fatal)).verdict).toBe('critical');
+  const { verdict, summary, notes } = await diagnoseLogs(zeros.repeat(1300) + fatal);
+  expect(verdict, [summary, ...notes].join('\n')).toBe('critical');
 });
 
 async function* generateEndlessLine(start: string): AsyncGenerator<Buffer, void> {
