@@ -124,7 +124,7 @@ const wordings: Wordings = {
   }),
   'no-manifest': ({ manifest }) => ({
     text: `${manifest} does not exist, so nothing would start etcd`,
-    remedy: `Restore ${manifest}`,
+    remedy: `Put ${manifest} back`,
   }),
   'file-missing': ({ file, config }) => ({ text: `${file} does not exist`, remedy: restoreProgram(config) }),
   'not-executable': ({ file, config }) => ({ text: `${file} is not executable`, remedy: restoreProgram(config) }),
@@ -231,7 +231,7 @@ const wordings: Wordings = {
   }),
   'unit-removed': ({ unit }) => ({
     text: `${unit}.service does not exist, so nothing would start etcd`,
-    remedy: `Restore ${unit}.service, and run systemctl daemon-reload`,
+    remedy: `Put ${unit}.service back, and run systemctl daemon-reload`,
   }),
   'unit-masked': describeBoot('unmask'),
   'unit-not-enabled': describeBoot('enable'),

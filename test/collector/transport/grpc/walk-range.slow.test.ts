@@ -26,7 +26,7 @@ async function walk(given: readonly Buffer[], { prefix = '', valueBytes = 0, mor
     cost.requests += 1;
     cost.counted += count;
     const kvs = keys.slice(from, from + Math.min(count, limit)).map((one) => ({ key: one, value }));
-    if (kvs.length * valueBytes > 4 * 2 ** 20) throw new EtcdError('rpc', 'the response is larger than 4 MiB');
+    if (kvs.length * valueBytes > 4 * 2 ** 20) throw new EtcdError('too-large', 'the response is larger than 4 MiB');
     return { kvs, more: count > limit, count: count && count + more };
   };
   const found: Uint8Array[] = [];
