@@ -3,7 +3,7 @@ import { createProgress, type Progress } from '../system/progress.ts';
 import type { DiagnosticContext } from './diagnostic.ts';
 import { type CallResult, callEachMember, type MemberResult, tryCall } from './member-calls.ts';
 
-export type KeyspaceHash = { readonly hash: number; readonly hashRevision: bigint; readonly compactRevision: bigint };
+type KeyspaceHash = { readonly hash: number; readonly hashRevision: bigint; readonly compactRevision: bigint };
 
 export type HashResult = MemberResult<CallResult<KeyspaceHash>>;
 

@@ -71,7 +71,9 @@ function findMissingUnit({ host, visibility }: Place, { unit, isEtcd, shown }: S
   // K3s, k0s and the kubelet also run without systemd, or under another name, but then their process runs.
   const program = unit.replace(/-server$/, '');
   const canOutliveUnit = program === 'rke2' || (program === 'kubelet' && isUnknownToSystemd(shown));
-  const isOrphaned = canOutliveUnit && findProcesses(host, program).length === 0;
+  // Without a sign of systemd, the host root is a partial copy, or the host has another init system.
+  const hasSystemd = isUnknownToSystemd(shown) || existsOnHost(host, '/etc/systemd/system');
+  const isOrphaned = canOutliveUnit && hasSystemd && findProcesses(host, program).length === 0;
   // A unit that systemd does not know, but that has the process, belongs to a system container.
   const isOwn = isEtcd && !isUnknownToSystemd(shown);
   return isOwn || isOrphaned || hasInstallLink(host, name) ? removed : undefined;

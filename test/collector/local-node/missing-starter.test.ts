@@ -67,6 +67,8 @@ test.each<[string, string, Files, ShownUnit['shown'], string | undefined]>([
   ['k3s', 'has only its link', toUnitFile('multi-user.target.wants/k3s'), {}, 'unit-removed'],
   ['k3s', 'never existed', {}, {}, undefined],
   ['rke2-server', 'was stopped and removed', {}, unknown, 'unit-removed'],
+  ['rke2-server', 'was removed, without systemctl', toUnitFile('ssh'), {}, 'unit-removed'],
+  ['rke2-server', 'is not in a host root without systemd', {}, {}, undefined],
   ['kubelet', 'was stopped and removed', {}, unknown, 'unit-removed'],
   ['kubelet', 'has another name', kubelet, unknown, undefined],
 ])('the unit of %s %s', (unit, _, files, shown, expected) => {
