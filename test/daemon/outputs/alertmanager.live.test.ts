@@ -116,7 +116,7 @@ describe('a real Alertmanager', () => {
     output.enqueue([]);
     await server.start();
     await eventually(() => server.forwarded('EtcdAlarmCorrupt').length > 0, longWait);
-    const summary = expect.stringMatching(/^Ended at \S+, observed for \d+s\. /);
+    const summary = expect.stringMatching(/^Ended at \S+, observed for [\d.ms]+\. /);
     expect(server.forwarded('EtcdAlarmCorrupt')).toMatchObject([{ status: 'firing', annotations: { summary } }]);
     output.enqueue([]);
     await waitForSingleAlert('EtcdAlarmCorrupt');

@@ -6,6 +6,7 @@ import { fillQuota } from '../../../lab/clients/quota.ts';
 import { startCluster } from '../../../lab/cluster/cluster.ts';
 import { toLabConnection } from '../../../lab/cluster/connection.ts';
 import type { LabCluster } from '../../../lab/cluster/lab-cluster.ts';
+import { pickFollower, waitForLeader } from '../../../lab/cluster/leadership.ts';
 import type { LabMember } from '../../../lab/cluster/member.ts';
 import type { ClusterOptions } from '../../../lab/cluster/options.ts';
 import { kill9, pause, resume } from '../../../lab/inject/signals.ts';
@@ -80,7 +81,8 @@ test('Ctrl-C midway removes the keys before exiting', async () => {
 
 test('killing a member midway stops the load and leaves no keys', async () => {
   const on = await start();
-  const [killed, member] = on.members as [LabMember, LabMember];
+  // Without a leader, the load can stop for the election before the member counts as unreachable.
+  const [killed, member] = [await pickFollower(on), await waitForLeader(on)];
   const run = runWithConsent(perfDiagnostic, await makeDiagnosticInput(on, 60));
   await eventually(async () => (await countPerfKeys(member)) > 50, { label: 'keys of the load' });
   await kill9(killed);
