@@ -1,10 +1,10 @@
 version: v2
 clean: true
 inputs:
-  - directory: src/collector/transport/grpc
+  - directory: src/etcd/transport/grpc
 plugins:
   - local: protoc-gen-es
-    out: src/collector/transport/grpc/gen
+    out: src/etcd/transport/grpc/gen
     opt:
       - target=ts
       - import_extension=ts

@@ -1,3 +1,3 @@
 version: v2
 modules:
-  - path: src/collector/transport/grpc
+  - path: src/etcd/transport/grpc

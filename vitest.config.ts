@@ -58,11 +58,11 @@ const variants: readonly Project[] = [
     // What depends on etcd's API, metrics and files. Verdicts and output are a function of the samples.
     name: 'newest',
     include: [
-      'test/collector/{*,nodes/cluster,wal/write-log}.live.test.ts',
+      'test/{collector/*,collector/nodes/cluster,etcd/wal/write-log}.live.test.ts',
       'test/cli/{passwords,run/entries,run/keys}.live.test.ts',
-      'test/{inspect/cluster,diagnostics/object/cluster,diagnostics/keyspace/changes}.live.test.ts',
-      'test/actions/{added-member,alarms,another-cluster,single-actions,stalled-voter}.live.test.ts',
-      'test/actions/snapshot/{command,transfer}.live.test.ts',
+      'test/tools/{inspect/cluster,diagnostics/object/cluster,diagnostics/keyspace/changes}.live.test.ts',
+      'test/tools/actions/{added-member,alarms,another-cluster,single-actions,stalled-voter}.live.test.ts',
+      'test/tools/actions/snapshot/{command,transfer}.live.test.ts',
       'test/scenarios/{crash,diagnostics,disk,keyspace,membership,never-started}.live.test.ts',
       'test/scenarios/{other-cluster,partition,silence,stalled-log}.live.test.ts',
     ],
@@ -74,7 +74,8 @@ const variants: readonly Project[] = [
     // The Node.js bundle in place of the executable.
     name: 'node',
     include: [
-      'test/{actions/single-actions,cli/cluster,cli/program,cli/terminal,daemon/serve,terminal/suspend}.live.test.ts',
+      'test/{cli/cluster,cli/program,cli/terminal,daemon/serve,terminal/suspend}.live.test.ts',
+      'test/tools/actions/single-actions.live.test.ts',
     ],
     env: { ETCDOC_TESTED_PROGRAM: 'node' },
   },
@@ -83,14 +84,14 @@ const variants: readonly Project[] = [
     // The code that uses TLS, HTTP, gRPC, DNS or files, on the runtime of the executable.
     name: 'bun',
     include: [
-      'test/{system,collector}/**/*.test.ts',
+      'test/{system,etcd,collector}/**/*.test.ts',
       'test/daemon/{http,log,outputs,peers}/**/*.test.ts',
-      'test/actions/snapshot/{disk-space,save-snapshot.live,transfer.live}.test.ts',
+      'test/tools/actions/snapshot/{disk-space,save-snapshot.live,transfer.live}.test.ts',
     ],
     // These mostly test other programs, or the executable, which runs on Bun in any case.
     exclude: [
-      'test/collector/{host,kubernetes,wal}/*.live.test.ts',
-      'test/collector/discovery/{command-line,config-forms,distributions,hosts,local-etcd*,systemd-rules}.live.test.ts',
+      'test/etcd/{host,kubernetes,wal}/*.live.test.ts',
+      'test/etcd/discovery/{command-line,config-forms,distributions,hosts,local-etcd*,systemd-rules}.live.test.ts',
       'test/collector/{pings,polling,nodes/cluster-changes,nodes/recorded-nodes}.live.test.ts',
       'test/daemon/{http,outputs}/*.live.test.ts',
     ],

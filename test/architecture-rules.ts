@@ -5,137 +5,96 @@ export type Sources = Readonly<Record<string, string>>;
 
 export type Violation = { readonly path: string; readonly problem: string };
 
-/** The tools around the monitor. The `model` and `report` folders of each are layers of their own. */
-const tools = ['actions', 'inspect', 'recovery'] as const;
-const toolLayers = tools.flatMap((tool) => [tool, `${tool}/model`, `${tool}/report`]);
+/** The folders of `src`. Each imports only those after it, including their types. */
+export const folderOrder: readonly string[] = [
+  'cli',
+  'daemon',
+  'tools',
+  'loop',
+  'ui',
+  'collector',
+  'report',
+  'logs',
+  'etcd',
+  'model',
+  'system',
+  'text',
+  'util',
+];
 
-/** The background readers use `logs` and `inspect`, which use the rest of the collector. */
-const collectors = ['collector', 'collector/background'] as const;
-
-/** The layers that each layer can import, including types. Every layer can also import `util`. */
-const allowedImports = {
-  cli: [
-    ...toolLayers,
-    ...collectors,
-    'daemon',
-    'diagnostics',
-    'logs',
-    'loop',
-    'model',
-    'report',
-    'system',
-    'text',
-    'ui',
-  ],
-  daemon: ['collector', 'loop', 'model', 'report', 'system', 'text'],
-  ui: ['actions/model', 'model', 'text'],
-  actions: ['actions/model', 'collector', 'diagnostics', 'model', 'system', 'text'],
-  'actions/report': ['actions/model', 'model', 'report', 'text'],
-  'actions/model': ['model'],
-  recovery: ['recovery/model', 'collector', 'diagnostics', 'inspect', 'inspect/model', 'model', 'system', 'text'],
-  'recovery/report': ['recovery/model', 'model', 'report', 'text'],
-  'recovery/model': ['inspect/model', 'model'],
-  diagnostics: [...collectors, 'inspect', 'inspect/model', 'logs', 'model', 'system', 'text'],
-  'collector/background': ['collector', 'inspect', 'inspect/model', 'logs', 'model', 'system', 'text'],
-  logs: ['collector', 'inspect', 'inspect/model', 'model', 'system', 'text'],
-  inspect: ['inspect/model', 'collector', 'model', 'system', 'text'],
-  'inspect/report': ['inspect/model', 'model', 'report', 'text'],
-  'inspect/model': ['model'],
-  loop: ['collector', 'model', 'system', 'text'],
-  collector: ['model', 'system', 'text'],
-  report: ['model', 'text'],
-  model: [],
-  system: [],
-  text: [],
-  util: [],
-} as const satisfies Readonly<Record<string, readonly string[]>>;
-
-type Layer = keyof typeof allowedImports;
-
-/** A module imports only the modules before it. Files at the top of a layer count as its last module. */
-const moduleOrder: Readonly<Partial<Record<Layer, readonly string[]>>> = {
+/** The subfolders of a folder. Each imports only those after it, and the files beside them can import all. */
+const subfolderOrder: Readonly<Record<string, readonly string[]>> = {
+  cli: ['commands', 'run', 'options', 'process'],
+  daemon: ['peers', 'http', 'outputs', 'log', 'state'],
+  tools: ['actions', 'recovery', 'diagnostics', 'inspect'],
+  collector: ['background', 'poll', 'local-node', 'nodes', 'peer-daemons', 'recording'],
+  etcd: ['data-history', 'host', 'keyspace', 'wal', 'kubernetes', 'metrics', 'files', 'transport', 'discovery'],
   model: [
-    'core',
-    'sample',
-    'history',
-    'metrics',
-    'view',
-    'commands',
-    'releases',
-    'maintenance',
-    'checks',
-    'causes',
-    'summary',
-    'rules',
-    'alerts',
     'timeline',
-  ],
-  collector: [
-    'discovery',
-    'transport',
-    'etcd-files',
+    'alerts',
+    'rules',
+    'summary',
+    'causes',
+    'checks',
+    // Gates and plans cannot read the checks, so that muting an alert cannot allow an unsafe action.
+    'actions',
+    'maintenance',
+    'releases',
+    'commands',
+    'view',
     'metrics',
-    'recording',
-    'peer-daemons',
-    'kubernetes',
-    'wal',
-    'nodes',
-    'keyspace',
-    'host',
-    'local-node',
-    'poll',
+    'history',
+    'stored',
+    'sample',
+    'core',
   ],
-  daemon: ['state', 'log', 'outputs', 'http', 'peers'],
-  cli: ['process', 'options', 'run', 'commands'],
 };
 
+/** Pure code imports only pure code. Output code also imports other output code, but nothing that does I/O. */
+const pureCode = /^src\/(?:util|model|tools\/[^/]+\/model)\//;
+const outputCode = /^src\/(?:ui|report|text|tools\/[^/]+\/report)\//;
+
 const screenPackages = new Set(['ink', 'ink-table', 'react']);
-const screenLayers = new Set(['cli', 'ui']);
+const screenFolders = new Set(['cli', 'ui']);
 const clocks =
   /\bDate\s*\.\s*now\b|\bnew\s+Date\b(?!\s*\(\s*[^\s)])|(?<!\bnew\s+|[.\w$])Date\s*\(|\bhrtime\b|(?<![.\w$])performance\b(?!\s*\??:)/;
 const maxLines = 400;
 const maxFolderFiles = 30;
 
-/** Finds forbidden imports between layers, files outside any layer, and UI libraries outside the UI. */
+/** Finds imports against the order of the folders, folders that it does not list, and UI libraries outside the UI. */
 export function findForbiddenImports(sources: Sources): Violation[] {
   return Object.entries(sources).flatMap(([path, text]) => {
-    const layer = findLayer(path);
-    if (layer === undefined) return [{ path, problem: 'is not in a known layer' }];
+    if (!folderOrder.includes(findFolder(path))) return [{ path, problem: 'is not in a listed folder' }];
     return listImports(text).flatMap((specifier) => {
-      const problem = checkImport(layer, path, specifier);
+      const problem = checkImport(path, specifier);
       return problem === undefined ? [] : [{ path, problem }];
     });
   });
 }
 
-/** Finds imports that violate the module order of a layer, and modules that the order does not list. */
-export function findModuleOrderViolations(sources: Sources): Violation[] {
+/** Finds imports against the order of a folder's subfolders, and subfolders that it does not list. */
+export function findSubfolderViolations(sources: Sources): Violation[] {
   return Object.entries(sources).flatMap(([path, text]) => {
-    const layer = findLayer(path);
-    const order = layer && moduleOrder[layer];
-    if (!order) return [];
-    const module = findModule(path);
-    if (module !== undefined && !order.includes(module))
-      return [{ path, problem: `is in a module of ${layer} that the order does not list` }];
-    const rank = (name: string | undefined) => (name === undefined ? order.length : order.indexOf(name));
-    return listImports(text).flatMap((specifier) => {
-      const target = resolve(path, specifier);
-      if (target === undefined || findLayer(target) !== layer || rank(findModule(target)) <= rank(module)) return [];
-      return [{ path, problem: `${module} imports ${findModule(target) ?? 'the top of the layer'}: ${specifier}` }];
-    });
+    const order = subfolderOrder[findFolder(path)];
+    if (order === undefined) return [];
+    const rank = (file: string) => order.indexOf(findSubfolder(file) ?? '');
+    if (findSubfolder(path) !== undefined && rank(path) < 0) return [{ path, problem: 'is not in a listed subfolder' }];
+    return listImports(text)
+      .flatMap((specifier) => resolve(path, specifier) ?? [])
+      .filter((target) => findFolder(target) === findFolder(path) && rank(target) < rank(path))
+      .map((target) => ({ path, problem: `imports ${target}` }));
   });
 }
 
 /** Every model and `util` must not use a package, a built-in module or the clock. */
 export function findImpureCode(sources: Sources): Violation[] {
   return Object.entries(sources).flatMap(([path, text]) => {
-    const layer = findLayer(path);
-    if (layer !== 'util' && !layer?.endsWith('model')) return [];
+    if (!pureCode.test(path)) return [];
     const foreign = listImports(text).filter((specifier) => !specifier.startsWith('.'));
     const clock = clocks.exec(lex(text).code)?.[0];
     return [
-      ...foreign.map((specifier) => ({ path, problem: `${layer} imports ${specifier}` })),
-      ...(clock === undefined ? [] : [{ path, problem: `${layer} reads the clock: ${clock}` }]),
+      ...foreign.map((specifier) => ({ path, problem: `imports ${specifier}` })),
+      ...(clock === undefined ? [] : [{ path, problem: `reads the clock: ${clock}` }]),
     ];
   });
 }
@@ -257,29 +216,28 @@ export function findDuplicateExports(sources: Sources): Violation[] {
   );
 }
 
-function checkImport(layer: Layer, path: string, specifier: string): string | undefined {
+function checkImport(path: string, specifier: string): string | undefined {
+  const folder = findFolder(path);
   const target = resolve(path, specifier);
   if (target === undefined) {
     const name = parsePackageName(specifier);
-    return screenPackages.has(name) && !screenLayers.has(layer)
-      ? `${layer} imports the screen library ${name}`
-      : undefined;
+    return screenPackages.has(name) && !screenFolders.has(folder) ? `imports the screen library ${name}` : undefined;
   }
   // The replacements for Ink's modules import Ink's own types.
   if (path.startsWith('src/ui/ink/') && target.startsWith('node_modules/ink/')) return undefined;
-  if (!target.startsWith('src/')) return layer === 'cli' ? undefined : `imports ${target}, outside src`;
-  const other = findLayer(target);
-  if ([layer, 'util', ...allowedImports[layer]].includes(other ?? '')) return undefined;
-  return `${layer} imports ${other ?? 'an unknown layer'}: ${specifier}`;
+  if (!target.startsWith('src/')) return folder === 'cli' ? undefined : `imports ${target}, outside src`;
+  if (folderOrder.indexOf(findFolder(target)) < folderOrder.indexOf(folder))
+    return `imports ${target}, whose folder is not listed after ${folder}`;
+  if (pureCode.test(target)) return undefined;
+  if (pureCode.test(path)) return `imports ${target}, which is not pure`;
+  return outputCode.test(path) && !outputCode.test(target) ? `imports ${target}, which can do I/O` : undefined;
 }
 
-function findLayer(path: string): Layer | undefined {
-  const [, top, folder] = /^src\/([^/]+)\/(?:([^/]+)\/)?/.exec(path) ?? [];
-  return [`${top}/${folder}`, top].find((name): name is Layer => Object.hasOwn(allowedImports, name ?? ''));
+function findFolder(path: string): string {
+  return /^src\/([^/]+)\//.exec(path)?.[1] ?? '';
 }
 
-/** A module is a folder directly below a layer. Returns undefined for a file at the top of a layer. */
-function findModule(path: string): string | undefined {
+function findSubfolder(path: string): string | undefined {
   return /^src\/[^/]+\/([^/]+)\//.exec(path)?.[1];
 }
 

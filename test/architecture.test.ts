@@ -8,10 +8,11 @@ import {
   findImpureCode,
   findLargeFolders,
   findLongFiles,
-  findModuleOrderViolations,
   findProseSearches,
   findScriptCycles,
+  findSubfolderViolations,
   findSupportImports,
+  folderOrder,
   listImports,
   type Sources,
   type Violation,
@@ -59,9 +60,14 @@ describe('this project', () => {
     expect(Object.values(sources).flatMap(listImports).length).toBeGreaterThan(5);
   });
 
-  test('respects the layers', () => expect(formatViolations(findForbiddenImports(sources))).toEqual([]));
-  test('respects the module order within each layer', () =>
-    expect(formatViolations(findModuleOrderViolations(sources))).toEqual([]));
+  test('has the same order of folders in docs/architecture.md', () => {
+    const [map = ''] = /^src\/\n(?: .*\n)+/m.exec(readFileSync(`${root}/docs/architecture.md`, 'utf8')) ?? [];
+    expect(map.match(/(?<=^ {2})\w+/gm)).toEqual(folderOrder);
+  });
+
+  test('respects the order of the folders', () => expect(formatViolations(findForbiddenImports(sources))).toEqual([]));
+  test('respects the order of the subfolders', () =>
+    expect(formatViolations(findSubfolderViolations(sources))).toEqual([]));
   test('keeps the model and util pure', () => expect(formatViolations(findImpureCode(sources))).toEqual([]));
   test('has no import cycles, including type imports', () =>
     expect(formatViolations(findImportCycles(sources))).toEqual([]));
@@ -90,7 +96,7 @@ describe('top and serve', () => {
   /** Declarations and files that can make synchronous file calls, with the reason why that cannot freeze the loop. */
   const exceptions = {
     directCalls: 'It runs at start-up and for /proc. hung-disk.live.test.ts checks that with strace.',
-    'src/collector/host/kernel-files.ts': '/proc and /sys have no disk.',
+    'src/etcd/host/kernel-files.ts': '/proc and /sys have no disk.',
     readTableLines: '/proc has no disk.',
     readConfigLines:
       "The runtime's resolver also reads /etc/hosts and resolv.conf, and every lookup keeps them cached.",
@@ -151,25 +157,25 @@ describe('scripts/', () => {
   });
 });
 
-describe('layers', () => {
+describe('the order of the folders', () => {
   const check = (path: string, text: string) => formatViolations(findForbiddenImports({ [path]: text }));
 
   test.each([
     ['src/ui/a.ts', "import { x } from '../collector/b.ts';"],
-    ['src/ui/a.ts', "import type { X } from '../report/b.ts';"],
+    ['src/ui/a.ts', "import type { X } from '../logs/b.ts';"],
     ['src/ui/a.ts', "export * from '../cli/b.ts';"],
-    ['src/ui/a.ts', "import '../diagnostics/b.ts';"],
+    ['src/ui/a.ts', "import '../tools/actions/model/b.ts';"],
     ['src/report/a.ts', "import { x } from '../ui/b.ts';"],
-    ['src/report/a.ts', "const x = await import('../collector/b.ts');"],
-    ['src/diagnostics/a.ts', "import {\n  x,\n  type Y,\n} from '../report/b.ts';"],
-    ['src/collector/a.ts', "export type { X } from '../diagnostics/b.ts';"],
+    ['src/report/a.ts', "const x = await import('../etcd/b.ts');"],
+    ['src/etcd/a.ts', "import {\n  x,\n  type Y,\n} from '../logs/b.ts';"],
+    ['src/collector/a.ts', "export type { X } from '../tools/diagnostics/b.ts';"],
     ['src/collector/a.ts', "type X = import('../ui/b.ts').X;"],
     ['src/model/a.ts', "import type { X } from '../collector/b.ts';"],
     ['src/util/a.ts', "import type { X } from '../model/b.ts';"],
-    ['src/model/a.ts', "import type { X } from '../recovery/model/b.ts';"],
-    ['src/inspect/model/a.ts', "import type { X } from '../b.ts';"],
-    ['src/recovery/report/a.ts', "import { x } from '../b.ts';"],
-    ['src/ui/a.ts', "import { x } from '../actions/b.ts';"],
+    ['src/model/a.ts', "import type { X } from '../tools/recovery/model/b.ts';"],
+    ['src/tools/inspect/model/a.ts', "import type { X } from '../b.ts';"],
+    ['src/tools/recovery/report/a.ts', "import { x } from '../b.ts';"],
+    ['src/ui/a.ts', "import { x } from '../system/b.ts';"],
     ['src/model/deep/a.ts', "import type { X } from '../../text/b.ts';"],
     ['src/ui/a.ts', "import x from '../../test/b.ts';"],
     ['src/ui/a.ts', "import x from '../elsewhere/b.ts';"],
@@ -179,33 +185,33 @@ describe('layers', () => {
     ['src/cli/a.ts', "import x from '../ui/b.tsx'; import y from '../../package.json' with { type: 'json' };"],
     ['src/ui/a.ts', "import { x } from '../model/b.ts'; import { y } from './panes/c.ts';"],
     ['src/system/a.ts', "import { x } from '../util/b.ts';"],
-    ['src/ui/a.ts', "import { x } from '../actions/model/b.ts';"],
-    ['src/diagnostics/a.ts', "import { x } from '../collector/b.ts';"],
+    ['src/ui/a.ts', "import { x } from '../model/actions/b.ts';"],
+    ['src/tools/diagnostics/a.ts', "import { x } from '../../etcd/b.ts';"],
     ['src/ui/a.ts', "// import { x } from '../cli/b.ts';\nconst text = \"import x from '../cli/b.ts'\";"],
     ['src/ui/a.ts', "const text = `import x from '../cli/b.ts'`; const r = /from '..\\/cli/;"],
   ])('%s can contain %s', (path, text) => expect(check(path, text)).toEqual([]));
 
-  test('a file outside any layer is reported', () => {
+  test('a file outside the listed folders is reported', () => {
     expect(check('src/stray.ts', '')).toHaveLength(1);
     expect(check('src/utils/a.ts', '')).toHaveLength(1);
   });
 
-  test.each(['model', 'system', 'report', 'daemon', 'loop', 'text', 'collector', 'diagnostics'])(
+  test.each(['model', 'system', 'report', 'daemon', 'loop', 'text', 'collector', 'tools'])(
     '%s cannot import UI libraries',
-    (layer) => {
+    (folder) => {
       for (const name of ['ink', 'react', 'ink-table', 'react/jsx-runtime'])
-        expect(check(`src/${layer}/a.ts`, `import { x } from '${name}';`)).toHaveLength(1);
-      expect(check(`src/${layer}/a.ts`, "import { x } from 'inkwell';")).toEqual([]);
+        expect(check(`src/${folder}/a.ts`, `import { x } from '${name}';`)).toHaveLength(1);
+      expect(check(`src/${folder}/a.ts`, "import { x } from 'inkwell';")).toEqual([]);
     },
   );
 
-  test.each(['ui', 'cli'])('%s can import UI libraries', (layer) =>
-    expect(check(`src/${layer}/a.tsx`, "import { Text } from 'ink'; import { useState } from 'react';")).toEqual([]),
+  test.each(['ui', 'cli'])('%s can import UI libraries', (folder) =>
+    expect(check(`src/${folder}/a.tsx`, "import { Text } from 'ink'; import { useState } from 'react';")).toEqual([]),
   );
 });
 
-describe('modules', () => {
-  const check = (path: string, text: string) => formatViolations(findModuleOrderViolations({ [path]: text }));
+describe('the order of the subfolders', () => {
+  const check = (path: string, text: string) => formatViolations(findSubfolderViolations({ [path]: text }));
 
   test.each([
     ['src/model/sample/a.ts', "import type { X } from '../view/b.ts';"],
@@ -213,8 +219,8 @@ describe('modules', () => {
     ['src/model/checks/a.ts', "import { x } from '../causes/b.ts';"],
     ['src/model/metrics/registry/a.ts', "import { x } from '../../view/b.ts';"],
     ['src/model/alerts/a.ts', "import { x } from '../monitor.ts';"],
-    ['src/collector/transport/a.ts', "import { x } from '../poll/b.ts';"],
-    ['src/collector/discovery/distributions/a.ts', "import { x } from '../../transport/b.ts';"],
+    ['src/collector/recording/a.ts', "import { x } from '../poll/b.ts';"],
+    ['src/etcd/discovery/distributions/a.ts', "import { x } from '../../transport/b.ts';"],
     ['src/daemon/log/a.ts', "export * from '../http/b.ts';"],
     ['src/daemon/state/a.ts', "import { x } from '../daemon.ts';"],
     ['src/cli/options/a.ts', "const x = await import('../commands/b.ts');"],
@@ -228,7 +234,7 @@ describe('modules', () => {
     ['src/daemon/http/a.ts', "import { x } from '../../model/alerts/b.ts';"],
   ])('%s can contain %s', (path, text) => expect(check(path, text)).toEqual([]));
 
-  test('an unlisted module is reported', () => {
+  test('an unlisted subfolder is reported', () => {
     expect(check('src/model/misc/a.ts', '')).toHaveLength(1);
     expect(check('src/cli/deep/a.ts', '')).toHaveLength(1);
   });
@@ -282,8 +288,8 @@ test.each([
   ['const [top] = result.data?.writers ?? [];', 0],
 ])('the rule for the results of diagnostics: %s has %i violations', (code, count) => {
   const text = `import { run } from '../diagnostics/run.ts';\n${code}`;
-  expect(findUntypedResultUses({ 'src/actions/a.ts': text })).toHaveLength(count);
-  expect(findUntypedResultUses({ 'src/diagnostics/a.ts': code })).toHaveLength(count);
+  expect(findUntypedResultUses({ 'src/tools/actions/a.ts': text })).toHaveLength(count);
+  expect(findUntypedResultUses({ 'src/tools/diagnostics/a.ts': code })).toHaveLength(count);
 });
 
 describe('import cycles', () => {
@@ -328,10 +334,10 @@ describe('long files', () => {
   });
 
   test('are allowed if generated', () =>
-    expect(findLongFiles({ 'src/collector/transport/grpc/gen/etcd_pb.ts': lines(999) })).toEqual([]));
+    expect(findLongFiles({ 'src/etcd/transport/grpc/gen/etcd_pb.ts': lines(999) })).toEqual([]));
 });
 
-test.each(['util', 'actions/model', 'inspect/model', 'recovery/model'])('%s must be as pure as the model', (folder) =>
+test.each(['util', 'tools/inspect/model', 'tools/recovery/model'])('%s must be as pure as the model', (folder) =>
   expect(findImpureCode({ [`src/${folder}/a.ts`]: "import 'node:fs'; Date.now();" })).toHaveLength(2),
 );
 

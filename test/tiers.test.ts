@@ -31,6 +31,6 @@ const safetySubjects =
 
 test('every live test of a gate, an action or a recovery has the safety tag', () => {
   const files = globSync('test/**/*.live.test.ts', { cwd: root }).filter((file) => safetySubjects.test(read(file)));
-  expect(files).toContain('test/actions/two-drains.live.test.ts');
+  expect(files).toContain('test/tools/actions/two-drains.live.test.ts');
   expect(files.filter((file) => !/^\/\/ @module-tag safety$/m.test(read(file)))).toEqual([]);
 });

@@ -1,4 +1,4 @@
-import type { LocalConnection } from '../../src/collector/wal/local-connection.ts';
+import type { LocalConnection } from '../../src/etcd/wal/local-connection.ts';
 import type { LabCluster } from './lab-cluster.ts';
 
 export function toLabConnection(

@@ -1,7 +1,7 @@
 import type { ReadValues } from '../../src/collector/nodes/node-keys.ts';
-import { createTokenCache } from '../../src/collector/transport/grpc/credentials.ts';
-import { createEtcdClient } from '../../src/collector/transport/grpc/etcd-client.ts';
-import { openTlsStore } from '../../src/collector/transport/tls-store.ts';
+import { createTokenCache } from '../../src/etcd/transport/grpc/credentials.ts';
+import { createEtcdClient } from '../../src/etcd/transport/grpc/etcd-client.ts';
+import { openTlsStore } from '../../src/etcd/transport/tls-store.ts';
 import { toLabConnection } from './connection.ts';
 import type { LabCluster } from './lab-cluster.ts';
 

@@ -1,6 +1,6 @@
 import { closeSync, ftruncateSync, mkdirSync, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
-import { crc32c } from '../../src/collector/etcd-files/crc32c.ts';
+import { crc32c } from '../../src/etcd/files/crc32c.ts';
 import { encodeMessage } from '../clients/protobuf.ts';
 
 const preallocatedBytes = 256 * 1024;

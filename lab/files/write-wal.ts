@@ -1,4 +1,4 @@
-import { crc32c } from '../../src/collector/etcd-files/crc32c.ts';
+import { crc32c } from '../../src/etcd/files/crc32c.ts';
 import { encodeBytesField, encodeNumberField } from './protobuf-fields.ts';
 
 export type WalRecordSpec =

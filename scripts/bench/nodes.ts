@@ -6,7 +6,7 @@ import { openReadValues } from '../../lab/cluster/read-values.ts';
 import { readClientTraffic } from '../../lab/cluster/scrape.ts';
 import { readNodes } from '../../src/collector/nodes/read-nodes.ts';
 import { createPoller } from '../../src/collector/poll/poller.ts';
-import type { LocalConnection } from '../../src/collector/wal/local-connection.ts';
+import type { LocalConnection } from '../../src/etcd/wal/local-connection.ts';
 import { step } from '../shared/steps.ts';
 import type { BenchLab } from './bench-lab.ts';
 import type { Measurement } from './measurement.ts';

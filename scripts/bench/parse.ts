@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { parseMetrics } from '../../src/collector/metrics/parse-metrics.ts';
+import { parseMetrics } from '../../src/etcd/metrics/parse-metrics.ts';
 import { collectedFamilies } from '../../src/model/metrics/registry.ts';
 import type { Measurement } from './measurement.ts';
 

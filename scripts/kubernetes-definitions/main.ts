@@ -1,13 +1,13 @@
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { messageCodecs } from '../../src/diagnostics/object/protobuf/codecs.ts';
+import { messageCodecs } from '../../src/tools/diagnostics/object/protobuf/codecs.ts';
 import { printStatus } from '../shared/steps.ts';
 import { type GoField, type GoMessage, readGoMessages } from './go-module.ts';
 import { definitionsFile, modules, newestRelease, oldestMinor, toModuleVersion } from './modules.ts';
 
 // Extracts the field names and types of Kubernetes objects. Needs Go to download and verify the modules.
-// src/diagnostics/object/protobuf/definitions.ts documents the output format.
+// src/tools/diagnostics/object/protobuf/definitions.ts documents the output format.
 
 type Release = { readonly minor: number; readonly messages: ReadonlyMap<string, GoMessage> };
 

@@ -19,4 +19,4 @@ export const toModuleVersion = (minor: number): string =>
   `v0.${minor}.${minor === newestRelease.minor ? newestRelease.patch : 0}`;
 
 /** Relative to the repository root. */
-export const definitionsFile = 'src/diagnostics/object/protobuf/definitions.json';
+export const definitionsFile = 'src/tools/diagnostics/object/protobuf/definitions.json';

@@ -6,7 +6,7 @@ export default defineConfig({
   test: {
     include: [
       'test/model/maintenance/*.test.ts',
-      'test/actions/model/{drain-ready,plans}.test.ts',
+      'test/model/actions/{drain-ready,plans}.test.ts',
       'test/collector/background/look-back*.test.ts',
       'test/model/history/past*.test.ts',
     ],

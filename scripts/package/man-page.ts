@@ -3,8 +3,8 @@ import { listConfigCandidates } from '../../src/cli/options/config-file.ts';
 import { describeOption, readHelp } from '../../src/cli/options/help.ts';
 import { listVariableNames } from '../../src/cli/options/read-settings.ts';
 import { allSettings, type SettingDefinition, type SettingKey } from '../../src/cli/options/settings.ts';
-import { diagnosticEntries } from '../../src/diagnostics/diagnostics.ts';
 import { formatDiagnosticUsage } from '../../src/model/core/diagnostic.ts';
+import { diagnosticEntries } from '../../src/tools/diagnostics/diagnostics.ts';
 import { bold, entry, escapeRoff, italic, paragraph, section, subsection } from './roff.ts';
 
 /** Renders etcdoc(1) from the commands' help and the setting definitions. */

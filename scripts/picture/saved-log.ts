@@ -1,7 +1,7 @@
-import type { EtcdLocation } from '../../src/collector/discovery/etcd-location.ts';
-import { createLogFolder } from '../../src/diagnostics/log-view/fold-log.ts';
-import { streamLog } from '../../src/diagnostics/log-view/stream-log.ts';
+import type { EtcdLocation } from '../../src/etcd/discovery/etcd-location.ts';
 import type { ServerLogPage } from '../../src/model/view/server-log.ts';
+import { createLogFolder } from '../../src/tools/diagnostics/log-view/fold-log.ts';
+import { streamLog } from '../../src/tools/diagnostics/log-view/stream-log.ts';
 
 /** Folds a period of a saved log as the key `E` does. The page omits the file's path, which is that of the lab. */
 export async function foldSavedLog(

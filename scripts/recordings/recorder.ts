@@ -5,7 +5,7 @@ import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
 import { listPrivateStrings } from '../../lab/files/private-strings.ts';
 import { createPoller } from '../../src/collector/poll/poller.ts';
 import { openRecorder } from '../../src/collector/recording/recorder.ts';
-import type { Connection } from '../../src/collector/transport/connection.ts';
+import type { Connection } from '../../src/etcd/transport/connection.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
 
 type RecordingOptions = Pick<Connection, 'endpoints' | 'hasExplicitEndpoints'> & {

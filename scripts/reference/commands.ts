@@ -1,8 +1,8 @@
 import type { Argument, Command, Option } from 'commander';
 import { createProgram } from '../../src/cli/command-line.ts';
 import { describeOption } from '../../src/cli/options/help.ts';
-import { diagnosticEntries } from '../../src/diagnostics/diagnostics.ts';
 import { type DiagnosticEntry, type DiagnosticPage, formatDiagnosticUsage } from '../../src/model/core/diagnostic.ts';
+import { diagnosticEntries } from '../../src/tools/diagnostics/diagnostics.ts';
 import { diagnosticLetters } from '../../src/ui/keys/keymap.ts';
 import {
   code,

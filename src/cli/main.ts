@@ -12,7 +12,7 @@ if (args.length === 1 && /^(-V|--version)$/.test(args[0] ?? '') && printSync(`${
 if (args.length === 1 && args[0] === '--file-helper')
   await (await import('../system/guarded-fs/helper-process.ts')).runHelper();
 if (args.length === 1 && args[0] === '--backup-helper')
-  await (await import('../diagnostics/backup/scan-process.ts')).runBackupHelper();
+  await (await import('../tools/diagnostics/backup/scan-process.ts')).runBackupHelper();
 
 prepareStreams();
 ignoreHangUpWithoutTerminal();

@@ -1,6 +1,6 @@
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
-import type { Connection } from '../collector/transport/connection.ts';
+import type { Connection } from '../etcd/transport/connection.ts';
 import type { OpenFeed } from '../loop/feed.ts';
 import type { DistributionId } from '../model/commands/distributions.ts';
 import type { ConnectionSettings } from '../model/commands/etcdctl.ts';

@@ -1,4 +1,4 @@
-import { parseKeyScope } from '../collector/etcd-files/keys.ts';
+import { parseKeyScope } from '../etcd/files/keys.ts';
 import type { Progress } from '../system/progress.ts';
 import { parseDuration } from '../util/duration.ts';
 import { formatSeconds } from '../util/format.ts';

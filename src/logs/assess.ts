@@ -1,4 +1,3 @@
-import { decisiveMessage, reportsFailure } from '../inspect/model/about-etcd.ts';
 import { describeProbe } from '../model/commands/exit-advice.ts';
 import type { LogAdviceId } from '../model/commands/log-advice.ts';
 import type { DiagnosticResult } from '../model/core/diagnostic.ts';
@@ -14,6 +13,7 @@ import { formatExitLine, getMessageWithError } from './format-line.ts';
 import { addLineStats, type LineStats } from './line-stats.ts';
 import { minBurstStarts, restartedKind, unfinishedStartKind } from './member-tally.ts';
 import { findClientProgram } from './parse/client-programs.ts';
+import { decisiveMessage, reportsFailure } from './patterns/about-etcd.ts';
 import { clientExitPattern, managerFailedKind } from './patterns/clients.ts';
 import { fatalPattern, isOnlyContext } from './patterns/fallbacks.ts';
 import type { LogKind } from './patterns/log-pattern.ts';

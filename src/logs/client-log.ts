@@ -1,4 +1,3 @@
-import { decisiveMessage, etcdMessage } from '../inspect/model/about-etcd.ts';
 import { etcdErrors } from '../model/core/etcd-errors.ts';
 import { startupMs } from './lifecycle.ts';
 import { addLineStats, type KindResolver, type LineStats, toLineStats } from './line-stats.ts';
@@ -11,6 +10,7 @@ import {
   unknownClient,
 } from './parse/client-programs.ts';
 import type { LogLine } from './parse/log-entry.ts';
+import { decisiveMessage, etcdMessage } from './patterns/about-etcd.ts';
 import { clientExitPattern, managerFailedKind } from './patterns/clients.ts';
 import type { LogKind } from './patterns/log-pattern.ts';
 import { extractLoggedSeconds, matchLogPattern } from './patterns/match-pattern.ts';

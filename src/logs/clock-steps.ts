@@ -1,6 +1,6 @@
-import { isCommandLine } from '../inspect/saved/line-kinds.ts';
 import { sumBy } from '../util/math.ts';
 import { readMemberId } from './members.ts';
+import { isCommandLine } from './parse/line-kinds.ts';
 import type { LogLine, ServerLogEntry } from './parse/log-entry.ts';
 
 /**

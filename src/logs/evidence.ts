@@ -1,8 +1,8 @@
 import { uptime } from 'node:os';
-import type { EtcdLocation } from '../collector/discovery/etcd-location.ts';
-import { canSeeProcesses } from '../collector/discovery/visibility.ts';
-import { openHostWithProc } from '../collector/host/kernel-files.ts';
-import { readProcessStart } from '../collector/host/process-stats.ts';
+import type { EtcdLocation } from '../etcd/discovery/etcd-location.ts';
+import { canSeeProcesses } from '../etcd/discovery/visibility.ts';
+import { openHostWithProc } from '../etcd/host/kernel-files.ts';
+import { readProcessStart } from '../etcd/host/process-stats.ts';
 import { getDistributionProfile } from '../model/commands/distributions.ts';
 import type { Progress } from '../system/progress.ts';
 import { plural } from '../util/format.ts';

@@ -1,6 +1,6 @@
 import { join, relative } from 'node:path';
-import type { EtcdLocation } from '../collector/discovery/etcd-location.ts';
-import { globHostFiles, type HostFiles, openHost } from '../collector/discovery/host-files.ts';
+import type { EtcdLocation } from '../etcd/discovery/etcd-location.ts';
+import { globHostFiles, type HostFiles, openHost } from '../etcd/discovery/host-files.ts';
 import type { ServerLogLocation } from '../model/commands/distribution-profile.ts';
 import { runDeferredReads } from '../system/guarded-fs/deferred-fs.ts';
 import type { Progress } from '../system/progress.ts';

@@ -1,4 +1,4 @@
-import { journalAccessHint } from '../collector/host/read-journal.ts';
+import { journalAccessHint } from '../etcd/host/read-journal.ts';
 import type { Optional, Step } from '../model/core/step.ts';
 import { formatStep } from '../model/core/step.ts';
 import type { ClusterView } from '../model/view/view.ts';

@@ -1,4 +1,4 @@
-import type { EtcdLocation } from '../collector/discovery/etcd-location.ts';
+import type { EtcdLocation } from '../etcd/discovery/etcd-location.ts';
 import { formatStep } from '../model/core/step.ts';
 import { runDeferredReads } from '../system/guarded-fs/deferred-fs.ts';
 import type { Progress } from '../system/progress.ts';

@@ -1,4 +1,4 @@
-import { parseKeyScope } from '../collector/etcd-files/keys.ts';
+import { parseKeyScope } from '../etcd/files/keys.ts';
 import type { LineCounts } from '../model/sample/log-sample.ts';
 import type { ReaderRow } from '../model/view/readers.ts';
 import { shorten } from '../text/shorten.ts';

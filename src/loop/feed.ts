@@ -1,5 +1,5 @@
 import type { PollerOptions } from '../collector/poll/poller.ts';
-import type { Connection } from '../collector/transport/connection.ts';
+import type { Connection } from '../etcd/transport/connection.ts';
 import type { ClusterSample, Source } from '../model/sample/sample.ts';
 import { runDeferredReads } from '../system/guarded-fs/deferred-fs.ts';
 import { withUsageErrors } from '../text/errors.ts';

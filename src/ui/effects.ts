@@ -1,4 +1,4 @@
-import { formatActionSummary } from '../actions/model/outcome.ts';
+import { formatActionSummary } from '../model/actions/outcome.ts';
 import type { AskUser, ConsentPrompt } from '../model/core/consent.ts';
 import { errorMessage } from '../text/errors.ts';
 import { formatSpeed } from './header/freshness.ts';

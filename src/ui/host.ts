@@ -1,4 +1,4 @@
-import type { ActionEvent } from '../actions/model/outcome.ts';
+import type { ActionEvent } from '../model/actions/outcome.ts';
 import type { AskUser } from '../model/core/consent.ts';
 import type { DiagnosticEntry, DiagnosticEvent } from '../model/core/diagnostic.ts';
 import type { Message } from '../model/core/message.ts';

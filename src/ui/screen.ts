@@ -1,4 +1,4 @@
-import { screenActions } from '../actions/model/actions.ts';
+import { screenActions } from '../model/actions/actions.ts';
 import { findSuggestedAction } from '../model/core/step.ts';
 import { createTaskRunner, performEffects, type ScreenTools } from './effects.ts';
 import { buildFrame, type Frame } from './frame.ts';

@@ -1,5 +1,5 @@
-import type { ActionResult, StepOutcome } from '../actions/model/outcome.ts';
-import type { ActionPlan, NoPlan } from '../actions/model/plan.ts';
+import type { ActionResult, StepOutcome } from '../model/actions/outcome.ts';
+import type { ActionPlan, NoPlan } from '../model/actions/plan.ts';
 import type { ConsentPrompt } from '../model/core/consent.ts';
 import type { DiagnosticEvent } from '../model/core/diagnostic.ts';
 import type { ActionId } from '../model/core/option-values.ts';

@@ -7,8 +7,8 @@ import type { ClusterSample, SampleError } from '../../src/model/sample/sample.t
 import { getDiagnosis } from '../../src/model/summary/diagnosis.ts';
 import { assessCluster } from '../../src/model/summary/verdict.ts';
 import { formatCheckReport } from '../../src/report/check-text.ts';
-import { makeTempDirectory } from '../diagnostics/log-files.ts';
 import { makeView } from '../model/causes/views.ts';
+import { makeTempDirectory } from '../tools/diagnostics/log-files.ts';
 
 const closed: SampleError = { kind: 'refused', code: 'port-closed', text: 'refused' };
 const needsTls: SampleError = { kind: 'reset', code: 'maybe-tls', text: 'requires TLS' };

@@ -6,10 +6,10 @@ import { findHelpRequest, formatHelpTopic } from '../../src/cli/commands/help-to
 import { parseConfig } from '../../src/cli/options/parse-config.ts';
 import { allSettings } from '../../src/cli/options/settings.ts';
 import { completionScripts } from '../../src/cli/run/setup/completion.ts';
-import { diagnosticEntries } from '../../src/diagnostics/diagnostics.ts';
 import { checkIds } from '../../src/model/core/check-id.ts';
 import { metricIds } from '../../src/model/metrics/registry.ts';
 import { formatDiagnosticList } from '../../src/report/diagnostic-report.ts';
+import { diagnosticEntries } from '../../src/tools/diagnostics/diagnostics.ts';
 import { findUnknownNamesInText } from '../unknown-names.ts';
 
 const readPage = (line: string): Promise<string> =>

@@ -19,16 +19,18 @@ function listLoadedSources(part: string): string[] {
 }
 
 const heavy = /node_modules\/(zod|undici|js-yaml|react|ink|yoga-layout|@prometheus-io|cborg)\/|definitions\.json/;
+/** Every module of `logs` but the three that tell what kind of file an input is. */
+const logReaders = /src\/logs\/(?!sources\/bundle-layout|parse\/line-kinds|parse\/detect-output)/;
 
 test.each([
-  ['the version', 'src/cli/main.ts', /node_modules|src\/(model|report|collector|daemon|ui)\//],
-  ['help', 'src/cli/command-line.ts', /zod|undici|src\/(model\/(?!core)|report\/(?!format-id)|collector|ui)/],
+  ['the version', 'src/cli/main.ts', /node_modules|src\/(model|report|etcd|collector|daemon|ui)\//],
+  ['help', 'src/cli/command-line.ts', /zod|undici|src\/(model\/(?!core)|report\/(?!format-id)|etcd|collector|ui)/],
   ['a report', 'src/cli/run/check/check.ts', heavy],
   ['a report on files', 'src/cli/run/inspect/inspect.ts', heavy],
-  ['a report on a snapshot', 'src/cli/run/inspect/inspect.ts', /model\/checks\/checks|saved\/parse|src\/logs/],
   ['a report on saved output', 'src/cli/run/inspect/saved-part.ts', heavy],
   ['a report on a log', 'src/cli/run/inspect/log-part.ts', heavy],
   ['a report on a snapshot', 'src/cli/run/inspect/inspect.ts', /model\/checks\/checks|saved\/parse/],
+  ['a report on a snapshot', 'src/cli/run/inspect/inspect.ts', logReaders],
   ['a report without a bundle', 'src/cli/run/check/check.ts', /tar-stream|bundle/],
   ['a diagnostic', 'src/cli/run/diagnose/diagnose.ts', /cborg|definitions\.json/],
   ['top', 'src/cli/run/top/top.ts', /\/period\//],
@@ -44,7 +46,7 @@ test('Kubernetes schemas are loaded only to show or encode an object', () => {
   const parts = Object.values(metafile.outputs).flatMap(({ entryPoint }) => entryPoint ?? []);
   expect(
     parts.filter((part) => listLoadedSources(part).some((path) => path.endsWith('definitions.json'))).sort(),
-  ).toEqual(['src/cli/run/keys/encode-object.ts', 'src/diagnostics/object/conclusion.ts']);
+  ).toEqual(['src/cli/run/keys/encode-object.ts', 'src/tools/diagnostics/object/conclusion.ts']);
 });
 
 test('only the demo loads its recording', () => {

@@ -12,11 +12,11 @@ import {
 import { startCluster } from '../../lab/cluster/cluster.ts';
 import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
 import { pause, resume } from '../../lab/inject/signals.ts';
-import { createScraper } from '../../src/collector/metrics/scrape.ts';
-import type { TlsFiles } from '../../src/collector/transport/connection.ts';
-import { createTokenCache } from '../../src/collector/transport/grpc/credentials.ts';
-import { createEtcdClient } from '../../src/collector/transport/grpc/etcd-client.ts';
-import { openTlsStore } from '../../src/collector/transport/tls-store.ts';
+import { createScraper } from '../../src/etcd/metrics/scrape.ts';
+import type { TlsFiles } from '../../src/etcd/transport/connection.ts';
+import { createTokenCache } from '../../src/etcd/transport/grpc/credentials.ts';
+import { createEtcdClient } from '../../src/etcd/transport/grpc/etcd-client.ts';
+import { openTlsStore } from '../../src/etcd/transport/tls-store.ts';
 import { collectedFamilies } from '../../src/model/metrics/registry.ts';
 import type { MetricSet } from '../../src/model/sample/metric-set.ts';
 

@@ -3,10 +3,10 @@ import { startCluster } from '../../lab/cluster/cluster.ts';
 import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
 import type { LabMember } from '../../lab/cluster/member.ts';
 import { kill9 } from '../../lab/inject/signals.ts';
-import { createTokenCache } from '../../src/collector/transport/grpc/credentials.ts';
-import { createEtcdClient, type EtcdClient } from '../../src/collector/transport/grpc/etcd-client.ts';
-import type { KeyWrite } from '../../src/collector/transport/key-write.ts';
-import { openTlsStore } from '../../src/collector/transport/tls-store.ts';
+import { createTokenCache } from '../../src/etcd/transport/grpc/credentials.ts';
+import { createEtcdClient, type EtcdClient } from '../../src/etcd/transport/grpc/etcd-client.ts';
+import type { KeyWrite } from '../../src/etcd/transport/key-write.ts';
+import { openTlsStore } from '../../src/etcd/transport/tls-store.ts';
 
 const toBytes = (text: string) => Buffer.from(text);
 const all = { key: Uint8Array.of(0), end: Uint8Array.of(0) };

@@ -9,7 +9,7 @@ import type { LabMember } from '../../lab/cluster/member.ts';
 import { addMember } from '../../lab/cluster/membership.ts';
 import { startTcpProxy, type TcpProxy } from '../../lab/inject/forward.ts';
 import { watchMembers } from '../../src/collector/poll/watch-members.ts';
-import { createMemberClients, type MemberClients } from '../../src/collector/transport/member-clients.ts';
+import { createMemberClients, type MemberClients } from '../../src/etcd/transport/member-clients.ts';
 import type { ClusterView, MemberView } from '../../src/model/view/view.ts';
 
 const keepAlive = { everyMs: 10_000, timeoutMs: 10_000 };

@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { startCluster } from '../../lab/cluster/cluster.ts';
 import { pause, resume } from '../../lab/inject/signals.ts';
-import { createTokenCache } from '../../src/collector/transport/grpc/credentials.ts';
-import { createWritingClient } from '../../src/collector/transport/grpc/writing-client.ts';
-import { openTlsStore } from '../../src/collector/transport/tls-store.ts';
+import { createTokenCache } from '../../src/etcd/transport/grpc/credentials.ts';
+import { createWritingClient } from '../../src/etcd/transport/grpc/writing-client.ts';
+import { openTlsStore } from '../../src/etcd/transport/tls-store.ts';
 
 const keepAlive = { everyMs: 10_000, timeoutMs: 500 };
 const longestMs = 3_600_000;

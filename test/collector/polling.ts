@@ -2,7 +2,7 @@ import { afterEach } from 'vitest';
 import { startCluster } from '../../lab/cluster/cluster.ts';
 import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
 import { createPoller, type Poller, type PollerOptions } from '../../src/collector/poll/poller.ts';
-import type { Connection } from '../../src/collector/transport/connection.ts';
+import type { Connection } from '../../src/etcd/transport/connection.ts';
 import type { ClusterSample, MemberSample } from '../../src/model/sample/sample.ts';
 
 /** A running poller and the samples that it has yielded so far. */

@@ -2,9 +2,9 @@ import { afterAll, expect, test } from 'vitest';
 import { createJwtFlag } from '../../lab/cluster/auth.ts';
 import { startCluster } from '../../lab/cluster/cluster.ts';
 import { toLabConnection } from '../../lab/cluster/connection.ts';
-import { createEtcdClient } from '../../src/collector/transport/grpc/etcd-client.ts';
-import { createWritingClient } from '../../src/collector/transport/grpc/writing-client.ts';
-import { createClientContext } from '../../src/collector/transport/member-clients.ts';
+import { createEtcdClient } from '../../src/etcd/transport/grpc/etcd-client.ts';
+import { createWritingClient } from '../../src/etcd/transport/grpc/writing-client.ts';
+import { createClientContext } from '../../src/etcd/transport/member-clients.ts';
 
 const closers: (() => unknown)[] = [];
 afterAll(async () => {

@@ -2,14 +2,14 @@ import { expect, test } from 'vitest';
 import { measureRetainedBytes } from '../../lab/program/retained-bytes.ts';
 import { sampleCluster } from '../../lab/samples/samples.ts';
 import { readServeSettings } from '../../src/cli/options/daemon-configuration.ts';
-import { parseMetrics } from '../../src/collector/metrics/parse-metrics.ts';
 import { createDaemon } from '../../src/daemon/daemon.ts';
 import { formatLogLine, toDaemonLogEntry } from '../../src/daemon/log/daemon-log.ts';
 import { createLineQueue } from '../../src/daemon/log/line-queue.ts';
+import { parseMetrics } from '../../src/etcd/metrics/parse-metrics.ts';
 import type { Notification } from '../../src/model/alerts/notification.ts';
 import { collectedFamilies } from '../../src/model/metrics/registry.ts';
 import type { ClusterSample } from '../../src/model/sample/sample.ts';
-import { fixturePages } from '../collector/metrics/fixture-pages.ts';
+import { fixturePages } from '../etcd/metrics/fixture-pages.ts';
 
 const intervalSeconds = 15;
 const day = (24 * 3600) / intervalSeconds;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { diagnoseLogs, makeRoutineLine } from '../diagnostics/log-files.ts';
+import { diagnoseLogs, makeRoutineLine } from '../tools/diagnostics/log-files.ts';
 
 test('says how many more messages of unknown programs were not counted', async () => {
   const line = '2025-03-04T10:00:01Z ERROR failed to save: etcdserver: request timed out\n';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { diagnoseLogs, makeLogLine, makeRoutineLine, makeStartupLines } from '../diagnostics/log-files.ts';
+import { diagnoseLogs, makeLogLine, makeRoutineLine, makeStartupLines } from '../tools/diagnostics/log-files.ts';
 
 const quorumLost = readFileSync(new URL('../fixtures/files/quorum-lost.log', import.meta.url), 'utf8').split(/(?<=\n)/);
 

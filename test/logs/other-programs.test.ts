@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { diagnoseLogs, makeRoutineLine, toLogTime } from '../diagnostics/log-files.ts';
+import { diagnoseLogs, makeRoutineLine, toLogTime } from '../tools/diagnostics/log-files.ts';
 
 // Each log is built from the source file or the public report that its row cites. Add a row for every new rule.
 

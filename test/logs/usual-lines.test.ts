@@ -1,14 +1,14 @@
 import { expect, test } from 'vitest';
 import { startTimeMs } from '../../lab/samples/samples.ts';
-import { clientsDiagnostic } from '../../src/diagnostics/clients.ts';
 import { type LineStats, mergeLineStats, toLineStats, toLogLine } from '../../src/logs/line-stats.ts';
 import { matchLogPattern } from '../../src/logs/patterns/match-pattern.ts';
 import { toLineCounts } from '../../src/logs/slow-requests.ts';
 import { createMonitor, screenOptions } from '../../src/model/monitor.ts';
 import { areLinesUsual } from '../../src/model/summary/usual-lines.ts';
-import { makeFakeContext, runToCompletion } from '../diagnostics/fake-context.ts';
-import { makeLogLine, makeTempDirectory } from '../diagnostics/log-files.ts';
+import { clientsDiagnostic } from '../../src/tools/diagnostics/clients.ts';
 import { simulateFieldCluster } from '../model/field-cluster.ts';
+import { makeFakeContext, runToCompletion } from '../tools/diagnostics/fake-context.ts';
+import { makeLogLine, makeTempDirectory } from '../tools/diagnostics/log-files.ts';
 
 const message = 'apply request took too long';
 const pattern = matchLogPattern(toLogLine(message)) ?? expect.fail();

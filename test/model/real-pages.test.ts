@@ -1,9 +1,9 @@
 import { describe, expect, test } from 'vitest';
 import { makeMember, startTimeMs } from '../../lab/samples/samples.ts';
-import { parseMetrics } from '../../src/collector/metrics/parse-metrics.ts';
+import { parseMetrics } from '../../src/etcd/metrics/parse-metrics.ts';
 import { collectedFamilies, type MetricId, metricIds, metricRegistry } from '../../src/model/metrics/registry.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
-import { fixturePages } from '../collector/metrics/fixture-pages.ts';
+import { fixturePages } from '../etcd/metrics/fixture-pages.ts';
 import { readRawHistogram } from './raw-histogram.ts';
 
 /** Metrics that a page of 3.4.23 lacks, or that appear only after the first event of their kind. */

@@ -6,7 +6,7 @@ import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
 import { findFreePort } from '../../lab/cluster/ports.ts';
 import { readBuildVersion, resolveProgramFile } from '../../lab/program/program.ts';
 import { eventually } from '../../lab/wait.ts';
-import { startFromConfigFiles } from '../collector/discovery/config-file-cluster.ts';
+import { startFromConfigFiles } from '../etcd/discovery/config-file-cluster.ts';
 import { skipFor } from '../skips.ts';
 import { startCompose } from './tools/compose.ts';
 import { startContainerd } from './tools/containerd.ts';

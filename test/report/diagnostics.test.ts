@@ -1,7 +1,5 @@
 import { describe, expect, test } from 'vitest';
 import { makeHealthyView, makeLatestView, makeTroubledView } from '../../lab/samples/views.ts';
-import { toDiagnosticResult } from '../../src/diagnostics/diagnostic.ts';
-import { diagnosticEntries } from '../../src/diagnostics/diagnostics.ts';
 import { assessCluster, getDiagnosticsExitCode } from '../../src/model/summary/verdict.ts';
 import {
   formatDiagnosticJson,
@@ -9,6 +7,8 @@ import {
   formatDiagnosticResult,
 } from '../../src/report/diagnostic-report.ts';
 import { formatNoSample, formatNoSampleJson } from '../../src/report/no-sample.ts';
+import { toDiagnosticResult } from '../../src/tools/diagnostics/diagnostic.ts';
+import { diagnosticEntries } from '../../src/tools/diagnostics/diagnostics.ts';
 import { checkReportShape } from './check-shape.ts';
 
 const result = {

@@ -11,9 +11,9 @@ import { kill9 } from '../../lab/inject/signals.ts';
 import { slowDownDisk } from '../../lab/inject/slow-disk.ts';
 import { runProgram } from '../../lab/program/program.ts';
 import { eventually } from '../../lab/wait.ts';
-import type { DiskWriter } from '../../src/collector/host/disk-writers.ts';
-import { diskDiagnostic } from '../../src/diagnostics/disk.ts';
-import { runWithConsent } from '../diagnostics/run-with-consent.ts';
+import type { DiskWriter } from '../../src/etcd/host/disk-writers.ts';
+import { diskDiagnostic } from '../../src/tools/diagnostics/disk.ts';
+import { runWithConsent } from '../tools/diagnostics/run-with-consent.ts';
 import { listOtherMembers, selectClusters, setUpLab } from './lab.ts';
 
 const lab = setUpLab();

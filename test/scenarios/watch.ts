@@ -2,7 +2,7 @@ import { toLabConnection } from '../../lab/cluster/connection.ts';
 import { labIgnoredReasons } from '../../lab/cluster/ignored-reasons.ts';
 import type { LabCluster } from '../../lab/cluster/lab-cluster.ts';
 import { createPoller, type Poller } from '../../src/collector/poll/poller.ts';
-import type { Connection } from '../../src/collector/transport/connection.ts';
+import type { Connection } from '../../src/etcd/transport/connection.ts';
 import type { Thresholds } from '../../src/model/metrics/thresholds.ts';
 import { createMonitor, type Monitor } from '../../src/model/monitor.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';

@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parseYamlTree } from '../../src/cli/options/yaml-tree.ts';
-import { parseGoYaml } from '../../src/collector/discovery/go-yaml/parse.ts';
-import { readKubeContext } from '../../src/collector/kubernetes/kubeconfig.ts';
-import { parseObjectYaml } from '../../src/diagnostics/object/yaml.ts';
-import { makeTempDirectory } from '../diagnostics/log-files.ts';
+import { parseGoYaml } from '../../src/etcd/discovery/go-yaml/parse.ts';
+import { readKubeContext } from '../../src/etcd/kubernetes/kubeconfig.ts';
+import { parseObjectYaml } from '../../src/tools/diagnostics/object/yaml.ts';
+import { makeTempDirectory } from '../tools/diagnostics/log-files.ts';
 
 const kubeconfig = `current-context: c
 defaults: &defaults {server: "https://192.0.2.1:6443"}

@@ -1,9 +1,9 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { makeClusterView, makeMemberView } from '../../lab/samples/views.ts';
-import { planDefragmentation } from '../../src/actions/model/defrag.ts';
-import { type ActionEvent, concludeAction, type StepOutcome } from '../../src/actions/model/outcome.ts';
-import { type ActionPlan, isPlan } from '../../src/actions/model/plan.ts';
+import { planDefragmentation } from '../../src/model/actions/defrag.ts';
+import { type ActionEvent, concludeAction, type StepOutcome } from '../../src/model/actions/outcome.ts';
+import { type ActionPlan, isPlan } from '../../src/model/actions/plan.ts';
 import { createCommands } from '../../src/model/commands/commands.ts';
 import type { AskUser } from '../../src/model/core/consent.ts';
 import { findSuggestedAction } from '../../src/model/core/step.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { diagnostics } from '../../src/diagnostics/diagnostics.ts';
 import { suggestDiagnostic, suggestEntryDiagnostic } from '../../src/model/summary/problems.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
+import { diagnostics } from '../../src/tools/diagnostics/diagnostics.ts';
 import { renderScreenText } from '../../src/ui/dashboard.tsx';
 import { diagnosticLetters } from '../../src/ui/keys/keymap.ts';
 import { makeScreen } from './make-screen.ts';

@@ -1,6 +1,6 @@
 import { Command } from 'commander';
-import { diagnosticEntries } from '../../diagnostics/diagnostics.ts';
 import { formatDiagnosticUsage } from '../../model/core/diagnostic.ts';
+import { diagnosticEntries } from '../../tools/diagnostics/diagnostics.ts';
 import { addHelp, readHelp } from '../options/help.ts';
 import { unknownDiagnosticError } from '../run/diagnose/diagnose-arguments.ts';
 

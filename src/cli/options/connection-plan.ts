@@ -1,7 +1,7 @@
 import { relative, resolve } from 'node:path';
-import { apiServerRole } from '../../collector/discovery/certificate-roles.ts';
-import type { Connection, KubernetesAccess, TlsFiles } from '../../collector/transport/connection.ts';
-import type { LocalConnection } from '../../collector/wal/local-connection.ts';
+import { apiServerRole } from '../../etcd/discovery/certificate-roles.ts';
+import type { Connection, KubernetesAccess, TlsFiles } from '../../etcd/transport/connection.ts';
+import type { LocalConnection } from '../../etcd/wal/local-connection.ts';
 import type { ConnectionSettings } from '../../model/commands/etcdctl.ts';
 import { listEtcdctlPemWarnings } from '../../system/pem/pem-files.ts';
 import { UsageError } from '../../text/errors.ts';

@@ -1,6 +1,6 @@
-import { findDatabaseFile } from '../../inspect/keys/open-database.ts';
-import { suggestNearbyPaths } from '../../inspect/suggest-paths.ts';
 import { UsageError } from '../../text/errors.ts';
+import { findDatabaseFile } from '../../tools/inspect/keys/open-database.ts';
+import { suggestNearbyPaths } from '../../tools/inspect/suggest-paths.ts';
 import { checkReadable, unreadableError } from './readable-files.ts';
 
 /** Resolves `--file`, which names a snapshot, a database or a data directory. */

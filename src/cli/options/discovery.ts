@@ -1,5 +1,5 @@
-import type { DiscoveredEtcd } from '../../collector/discovery/candidate.ts';
-import type { Discovery } from '../../collector/discovery/discover.ts';
+import type { DiscoveredEtcd } from '../../etcd/discovery/candidate.ts';
+import type { Discovery } from '../../etcd/discovery/discover.ts';
 import type { DistributionId } from '../../model/commands/distributions.ts';
 import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { getUrlPort } from '../../util/address.ts';
@@ -33,11 +33,11 @@ export async function discoverIfNeeded(settings: RawConnection): Promise<Discove
   const isExported = endpoints?.from === 'ETCDCTL_ENDPOINTS' && cert?.from === 'ETCDCTL_CERT';
   if ((endpoints !== undefined && !isExported) || discoverySrv !== undefined) return undefined;
   const hostRoot = await runDeferredReads(() => resolveHostRoot(settings));
-  const { discover, explainSkippedEtcd, formatFallbackWarning } = await import('../../collector/discovery/discover.ts');
+  const { discover, explainSkippedEtcd, formatFallbackWarning } = await import('../../etcd/discovery/discover.ts');
   const search = (options: Parameters<typeof discover>[0] = {}) =>
     runDeferredReads(() => discover({ hostRoot, acceptsDamaged: true, ...options }));
   const describe = async ({ found, id }: NonNullable<ReturnType<typeof discover>['chosen']>) => {
-    const { findApiServerCertificate } = await import('../../collector/discovery/api-server-client.ts');
+    const { findApiServerCertificate } = await import('../../etcd/discovery/api-server-client.ts');
     const apiServerCertificate = await runDeferredReads(() => findApiServerCertificate(hostRoot, id, found));
     return { found, distribution: id, apiServerCertificate };
   };
@@ -64,7 +64,7 @@ async function describeFailure(
   hostRoot: string,
 ): Promise<DiscoveryResult> {
   const { explainFailedDiscovery, explainNodeWithoutEtcd, explainSkippedEtcd, isEtcdAbsent } = await import(
-    '../../collector/discovery/discover.ts'
+    '../../etcd/discovery/discover.ts'
   );
   const { candidates, skipped } = discovery;
   const { cert, dataDir, metricsUrls } = settings;

@@ -1,5 +1,5 @@
 import { delimiter, join, resolve } from 'node:path';
-import type { KubernetesAccess } from '../../collector/transport/connection.ts';
+import type { KubernetesAccess } from '../../etcd/transport/connection.ts';
 import { listKubeconfigs } from '../../model/commands/distributions.ts';
 import { toUsageError, UsageError } from '../../text/errors.ts';
 import { findSecrets, noteSecrets } from '../../text/secrets.ts';
@@ -60,7 +60,7 @@ function listDefaultFiles(): readonly string[] {
 /** Checks a kubeconfig that the user chose, and lets its credential plugin prompt before the screen opens. */
 export async function logInToKubernetes(access: KubernetesAccess | undefined, canPrompt = true): Promise<void> {
   if (access?.isChosen !== true) return;
-  const login = (await import('../../collector/kubernetes/login.ts')).getLogin(access);
+  const login = (await import('../../etcd/kubernetes/login.ts')).getLogin(access);
   try {
     await login.readContext();
   } catch (error) {

@@ -1,6 +1,5 @@
 import { resolveSrv } from 'node:dns/promises';
-import type { LocalConnection } from '../../collector/wal/local-connection.ts';
-import type { BackupWatch } from '../../diagnostics/backup/watch-backups.ts';
+import type { LocalConnection } from '../../etcd/wal/local-connection.ts';
 import type { OpenEnricher } from '../../loop/feed.ts';
 import { readShellProxy } from '../../model/commands/proxy.ts';
 import { listCustomFamilies } from '../../model/metrics/custom-metrics.ts';
@@ -9,6 +8,7 @@ import { remoteAdvice } from '../../model/view/failed-discovery.ts';
 import { awaitWithTimeout } from '../../system/deadline.ts';
 import { type DeferredRequests, runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { UsageError } from '../../text/errors.ts';
+import type { BackupWatch } from '../../tools/diagnostics/backup/watch-backups.ts';
 import { isKubectlPlugin } from '../process/environment.ts';
 import { printError } from '../process/standard-output.ts';
 import { readConfigFile } from './config-file.ts';
@@ -150,7 +150,7 @@ export const createConnector =
 
 async function findLocalMember(connection: LocalConnection, requests: DeferredRequests) {
   const { endpoints, hostRoot, dataDir, walDir, dialTimeoutMs: timeoutMs } = connection;
-  const { findLocalEtcd } = await import('../../collector/discovery/local-etcd.ts');
+  const { findLocalEtcd } = await import('../../etcd/discovery/local-etcd.ts');
   return findLocalEtcd({ endpoints, hostRoot, dataDir, walDir, timeoutMs }, requests);
 }
 
@@ -184,6 +184,6 @@ export const autoDiagnose =
   async (connection) => {
     const { createAutoDiagnostics } = await import('../../collector/background/auto-diagnostics.ts');
     // Only the screen and the daemon show backups, so a command that waits for the watchers skips them.
-    const tool = waitMs === 0 ? await import('../../diagnostics/backup/watch-backups.ts') : undefined;
+    const tool = waitMs === 0 ? await import('../../tools/diagnostics/backup/watch-backups.ts') : undefined;
     return createAutoDiagnostics(connection, waitMs, tool?.pickBackupWatchers(backups), summarizesLog);
   };

@@ -1,7 +1,7 @@
+import type { LocalConnection } from '../../etcd/wal/local-connection.ts';
 import type { AutoDiagnostics } from '../../model/sample/auto-diagnostics.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
 import { getRemainingMs, hasTimeLeft, waitAtMost } from '../../system/deadline.ts';
-import type { LocalConnection } from '../wal/local-connection.ts';
 import { createLocalServers, type FindServers } from './local-servers.ts';
 import { watchClientLogs } from './watch-clients.ts';
 import { watchDiskHog } from './watch-disk-hog.ts';

@@ -1,11 +1,11 @@
+import type { EtcdLocation } from '../../etcd/discovery/etcd-location.ts';
+import type { LocalEtcdSearch } from '../../etcd/discovery/local-etcd.ts';
+import { locateStaticPodLog } from '../../etcd/discovery/pod-log.ts';
+import { detectVisibility, type OwnProcess, type Visibility } from '../../etcd/discovery/visibility.ts';
+import { type LocalConnection, toDataLocation } from '../../etcd/wal/local-connection.ts';
+import { findWalOwner } from '../../etcd/wal/wal-files.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
 import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
-import type { EtcdLocation } from '../discovery/etcd-location.ts';
-import type { LocalEtcdSearch } from '../discovery/local-etcd.ts';
-import { locateStaticPodLog } from '../discovery/pod-log.ts';
-import { detectVisibility, type OwnProcess, type Visibility } from '../discovery/visibility.ts';
-import { type LocalConnection, toDataLocation } from '../wal/local-connection.ts';
-import { findWalOwner } from '../wal/wal-files.ts';
 
 /** An etcd on this host. `memberId` comes from its WAL, or from the sample if a pod sees only its log. */
 export type LocalServer = {

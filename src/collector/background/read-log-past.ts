@@ -1,3 +1,4 @@
+import type { EtcdLocation } from '../../etcd/discovery/etcd-location.ts';
 import { eventPhrases, findAuthorId, isStoredEvent, toServerEvents } from '../../logs/events.ts';
 import type { LogLine } from '../../logs/parse/log-entry.ts';
 import { createEntryReader } from '../../logs/parse/read-entries.ts';
@@ -7,7 +8,6 @@ import { type SearchLimits, searchLog } from '../../logs/sources/search-log.ts';
 import { createTemporaryEtcdFilter } from '../../logs/temporary-etcd.ts';
 import { genericProfile } from '../../model/commands/distributions.ts';
 import { type LogEvent, type LogPast, lookBackSeconds } from '../../model/sample/past-sample.ts';
-import type { EtcdLocation } from '../discovery/etcd-location.ts';
 
 const maxEvents = 2000;
 

@@ -1,4 +1,9 @@
 import { join } from 'node:path';
+import type { EtcdLocation } from '../../etcd/discovery/etcd-location.ts';
+import { globHostFiles, openHost } from '../../etcd/discovery/host-files.ts';
+import { readNextStart } from '../../etcd/discovery/next-start.ts';
+import { findUnusualStart } from '../../etcd/discovery/unusual-start.ts';
+import { listSegments, resolveWalDirectory } from '../../etcd/wal/wal-files.ts';
 import { buildLogRows } from '../../logs/assess.ts';
 import { toServerEvents } from '../../logs/events.ts';
 import { type MemberEvidence, readLogEvidence } from '../../logs/evidence.ts';
@@ -22,11 +27,6 @@ import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
 import { runToEnd } from '../../system/progress.ts';
 import { shorten } from '../../text/shorten.ts';
-import type { EtcdLocation } from '../discovery/etcd-location.ts';
-import { globHostFiles, openHost } from '../discovery/host-files.ts';
-import { readNextStart } from '../discovery/next-start.ts';
-import { findUnusualStart } from '../discovery/unusual-start.ts';
-import { listSegments, resolveWalDirectory } from '../wal/wal-files.ts';
 import type { LocalServer } from './local-servers.ts';
 
 /** The exit reason can be followed by a dump of all goroutines. */

@@ -1,15 +1,15 @@
 import { join } from 'node:path';
+import { parseLeaseRenewal } from '../../etcd/files/kubernetes-objects.ts';
+import { readRequest } from '../../etcd/files/raft-requests.ts';
+import { hasValidChecksum, type WalRecord } from '../../etcd/files/record-parser.ts';
+import type { IsServerName } from '../../etcd/files/server-names.ts';
+import { parseFirstIndex, type RaftEntry, readRaftEntry } from '../../etcd/files/wal-file.ts';
+import { type DataLocation, listSegments, openSegment, resolveWalDirectory } from '../../etcd/wal/wal-files.ts';
+import { generateWeights } from '../../etcd/wal/wal-sampler.ts';
+import { createWriteCounter, type WalListener } from '../../etcd/wal/write-counter.ts';
 import { lookBackSeconds, type PastSample, type WalEvent, type WalPast } from '../../model/sample/past-sample.ts';
 import { toDisposable } from '../../system/disposable.ts';
 import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
-import { parseLeaseRenewal } from '../etcd-files/kubernetes-objects.ts';
-import { readRequest } from '../etcd-files/raft-requests.ts';
-import { hasValidChecksum, type WalRecord } from '../etcd-files/record-parser.ts';
-import type { IsServerName } from '../etcd-files/server-names.ts';
-import { parseFirstIndex, type RaftEntry, readRaftEntry } from '../etcd-files/wal-file.ts';
-import { type DataLocation, listSegments, openSegment, resolveWalDirectory } from '../wal/wal-files.ts';
-import { generateWeights } from '../wal/wal-sampler.ts';
-import { createWriteCounter, type WalListener } from '../wal/write-counter.ts';
 import { createJumpDetector } from './clock-jumps.ts';
 import { createWalEventTracker, isKeyWrite } from './wal-events.ts';
 

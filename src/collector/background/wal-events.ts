@@ -1,9 +1,9 @@
-import { decodeRequestDetails } from '../../inspect/entries/request-details.ts';
+import { parseNodeState } from '../../etcd/files/kubernetes-objects.ts';
+import { readAnnouncement } from '../../etcd/files/raft-requests.ts';
+import { decodeRequestDetails } from '../../etcd/files/request-details.ts';
+import type { RaftEntry } from '../../etcd/files/wal-file.ts';
 import type { WalEvent } from '../../model/sample/past-sample.ts';
 import { shorten } from '../../text/shorten.ts';
-import { parseNodeState } from '../etcd-files/kubernetes-objects.ts';
-import { readAnnouncement } from '../etcd-files/raft-requests.ts';
-import type { RaftEntry } from '../etcd-files/wal-file.ts';
 
 /** Whether the entry is a put, a delete or a transaction, going by its first byte. */
 export const isKeyWrite = ({ type, data: [firstByte] }: RaftEntry): boolean =>

@@ -1,7 +1,7 @@
+import { globHostFiles, openHost } from '../../etcd/discovery/host-files.ts';
+import type { LocalConnection } from '../../etcd/wal/local-connection.ts';
 import type { ClientComplaint } from '../../model/sample/log-sample.ts';
 import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
-import { globHostFiles, openHost } from '../discovery/host-files.ts';
-import type { LocalConnection } from '../wal/local-connection.ts';
 import { type FindServers, type LocalServer, pickOwnServer } from './local-servers.ts';
 import type { Watcher } from './watcher.ts';
 

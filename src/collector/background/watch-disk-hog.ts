@@ -46,7 +46,10 @@ export function watchDiskHog(findServers: FindServers): Watcher {
       const isNewIncident = sample.mono - lastRunMono > 2 * pauseMs.max;
       delayMs = isNewIncident ? pauseMs.first : Math.min(2 * delayMs, pauseMs.max);
       lastRunMono = sample.mono;
-      const [servers, { findDiskHog }] = await Promise.all([findServers(sample), import('../host/find-disk-hog.ts')]);
+      const [servers, { findDiskHog }] = await Promise.all([
+        findServers(sample),
+        import('../../etcd/host/find-disk-hog.ts'),
+      ]);
       const { memberId, location } = servers.find((server) => ids.some((id) => id === server.memberId)) ?? {};
       const found = location && (await findDiskHog(location, signal));
       hog = found && memberId !== undefined ? { memberId, ...found } : undefined;

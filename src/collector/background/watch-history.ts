@@ -1,9 +1,9 @@
-import { isHistoryConflict } from '../../inspect/model/data-history.ts';
+import type { Connection } from '../../etcd/transport/connection.ts';
+import { toDataLocation } from '../../etcd/wal/local-connection.ts';
 import { isLearner, isOnThisHost, seesLeader } from '../../model/sample/access.ts';
 import type { OtherHistory } from '../../model/sample/auto-diagnostics.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
-import type { Connection } from '../transport/connection.ts';
-import { toDataLocation } from '../wal/local-connection.ts';
+import { isHistoryConflict } from '../../model/stored/data-history.ts';
 import type { FindServers } from './local-servers.ts';
 import type { Watcher } from './watcher.ts';
 
@@ -31,7 +31,7 @@ export function watchHistory(findServers: FindServers, connection: Connection): 
       attemptsLeft = 0;
       return undefined;
     }
-    const { compareWithMember, readDataDirHistory } = await import('../../inspect/data-history/compare-history.ts');
+    const { compareWithMember, readDataDirHistory } = await import('../../etcd/data-history/compare-history.ts');
     const stored = await readDataDirHistory(location);
     if (stored === undefined) return undefined;
     if (stored.revision === otherHistory?.revision) return otherHistory;

@@ -1,10 +1,10 @@
+import type { Connection } from '../../etcd/transport/connection.ts';
 import { isLearner, seesLeader } from '../../model/sample/access.ts';
 import { hasAlarm } from '../../model/sample/alarms.ts';
 import { type KeyspaceSample, maxSampledKeys } from '../../model/sample/auto-diagnostics.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
 import { sumSeries } from '../../model/sample/series-index.ts';
 import { nearlyFullRatio } from '../../model/view/quota.ts';
-import type { Connection } from '../transport/connection.ts';
 import type { Watcher } from './watcher.ts';
 
 /** A result is outdated once the bytes in use, or the keys of its resource, have changed by this ratio. */
@@ -44,7 +44,7 @@ export function watchKeyspace(connection: Connection): Watcher {
       };
       [last, lastRunMono, isAwaited] = [current, sample.mono, hasAlarm(sample)];
       try {
-        const { sampleMember } = await import('../keyspace/sample-keyspace.ts');
+        const { sampleMember } = await import('../../etcd/keyspace/sample-keyspace.ts');
         current.result = await sampleMember(member.endpoint, connection, inUseBytes, signal);
         failures = 0;
       } catch (error) {

@@ -1,4 +1,8 @@
 import { join, relative } from 'node:path';
+import { isSameDataDir } from '../../etcd/discovery/discover.ts';
+import { existsOnHost, globHostFiles, openHost } from '../../etcd/discovery/host-files.ts';
+import { readNextStart } from '../../etcd/discovery/next-start.ts';
+import { canSeeProcesses } from '../../etcd/discovery/visibility.ts';
 import { getDistributionProfile } from '../../model/commands/distributions.ts';
 import { countRestarts, hasResponded, isWitnessed } from '../../model/sample/access.ts';
 import type { AutoDiagnostics } from '../../model/sample/auto-diagnostics.ts';
@@ -7,10 +11,6 @@ import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
 import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
 import { shorten } from '../../text/shorten.ts';
-import { isSameDataDir } from '../discovery/discover.ts';
-import { existsOnHost, globHostFiles, openHost } from '../discovery/host-files.ts';
-import { readNextStart } from '../discovery/next-start.ts';
-import { canSeeProcesses } from '../discovery/visibility.ts';
 import { type FindServers, type LocalServer, pickOwnServer } from './local-servers.ts';
 import type { Watcher } from './watcher.ts';
 
@@ -34,7 +34,7 @@ export function watchLocalData(findServers: FindServers): Watcher {
     }
     const { dataDir, visibility } = server.location;
     if (dataDir === undefined || !canSeeProcesses(visibility)) return undefined;
-    const { readStoredMembers } = await import('../../inspect/data-history/read-history.ts');
+    const { readStoredMembers } = await import('../../etcd/data-history/read-history.ts');
     const members = await readStoredMembers(`${dataDir}/member/snap/db`);
     return members?.length === 1 && members[0]?.id === server.memberId ? { isOnlyMember: true } : undefined;
   }

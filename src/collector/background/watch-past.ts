@@ -1,9 +1,9 @@
+import { matchPolledServerNames } from '../../etcd/files/server-names.ts';
+import { type LocalConnection, toDataLocation } from '../../etcd/wal/local-connection.ts';
 import type { PastSample } from '../../model/sample/past-sample.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { shorten } from '../../text/shorten.ts';
-import { matchPolledServerNames } from '../etcd-files/server-names.ts';
-import { type LocalConnection, toDataLocation } from '../wal/local-connection.ts';
 import { type FindServers, type LocalServer, pickOwnServer } from './local-servers.ts';
 import type { LogOwner } from './read-log-past.ts';
 import type { Watcher } from './watcher.ts';

@@ -1,8 +1,8 @@
+import { openHost } from '../../etcd/discovery/host-files.ts';
+import { hasNoAddress } from '../../etcd/discovery/visibility.ts';
+import { readProcessStat } from '../../etcd/host/process-stats.ts';
+import type { LocalConnection } from '../../etcd/wal/local-connection.ts';
 import type { LocalProcess } from '../../model/sample/auto-diagnostics.ts';
-import { openHost } from '../discovery/host-files.ts';
-import { hasNoAddress } from '../discovery/visibility.ts';
-import { readProcessStat } from '../host/process-stats.ts';
-import type { LocalConnection } from '../wal/local-connection.ts';
 import type { FindServers } from './local-servers.ts';
 import { createProblemBackoff, type Watcher } from './watcher.ts';
 

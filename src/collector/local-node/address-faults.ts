@@ -1,10 +1,10 @@
 import { isIP } from 'node:net';
+import { splitUrls } from '../../etcd/discovery/urls.ts';
+import { listListeners } from '../../etcd/host/member-process.ts';
 import { getDistributionProfile } from '../../model/commands/distributions.ts';
 import { isPresent } from '../../model/core/step.ts';
 import type { StartFault } from '../../model/sample/local-node.ts';
 import { getUrlPort, isLoopback, stripBrackets } from '../../util/address.ts';
-import { splitUrls } from '../discovery/urls.ts';
-import { listListeners } from '../host/member-process.ts';
 import { areSettingsProven, isExpandedLater, isGenerated, type StartContext } from './start-context.ts';
 
 type Port = 'client' | 'peer';

@@ -1,11 +1,11 @@
 import { dirname } from 'node:path';
+import { readFlags } from '../../etcd/discovery/command-line.ts';
+import { existsOnHost, type HostFiles } from '../../etcd/discovery/host-files.ts';
+import type { Launch, NextStart } from '../../etcd/discovery/next-start.ts';
+import { findNewProgram } from '../../etcd/discovery/settings-drift.ts';
+import { readUnit, type SystemdUnit } from '../../etcd/discovery/systemd/read-unit.ts';
+import { readProcessStart } from '../../etcd/host/process-stats.ts';
 import { isPresent } from '../../model/core/step.ts';
-import { readFlags } from '../discovery/command-line.ts';
-import { existsOnHost, type HostFiles } from '../discovery/host-files.ts';
-import type { Launch, NextStart } from '../discovery/next-start.ts';
-import { findNewProgram } from '../discovery/settings-drift.ts';
-import { readUnit, type SystemdUnit } from '../discovery/systemd/read-unit.ts';
-import { readProcessStart } from '../host/process-stats.ts';
 import { readSupervisorConfig } from './pending-settings.ts';
 import { listSharedFiles } from './rancher-start.ts';
 import {

@@ -1,4 +1,10 @@
 import { isAbsolute, join, relative, resolve } from 'node:path';
+import { parsePodContainers } from '../../etcd/discovery/containers.ts';
+import { type HostFiles, openHost } from '../../etcd/discovery/host-files.ts';
+import { readHostYaml } from '../../etcd/discovery/yaml-values.ts';
+import { isWalFile } from '../../etcd/files/wal-file.ts';
+import { readProcessMounts } from '../../etcd/host/block-device.ts';
+import { listSegments, openSegment } from '../../etcd/wal/wal-files.ts';
 import { isPresent } from '../../model/core/step.ts';
 import type { FaultFact } from '../../model/sample/fault-facts.ts';
 import type { StartFault } from '../../model/sample/local-node.ts';
@@ -7,12 +13,6 @@ import { deferredFs } from '../../system/guarded-fs/deferred-fs.ts';
 import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
 import { findMountForPath } from '../../system/mount-table.ts';
 import { tryOr } from '../../system/try-or.ts';
-import { parsePodContainers } from '../discovery/containers.ts';
-import { type HostFiles, openHost } from '../discovery/host-files.ts';
-import { readHostYaml } from '../discovery/yaml-values.ts';
-import { isWalFile } from '../etcd-files/wal-file.ts';
-import { readProcessMounts } from '../host/block-device.ts';
-import { listSegments, openSegment } from '../wal/wal-files.ts';
 import {
   areSettingsProven,
   canJudgePath,

@@ -1,4 +1,22 @@
 import { createHash } from 'node:crypto';
+import { findApiServerClient } from '../../etcd/discovery/api-server-client.ts';
+import type { EtcdSettings } from '../../etcd/discovery/evaluate-settings.ts';
+import { parseMember } from '../../etcd/discovery/evaluate-settings.ts';
+import { type HostFiles, openHost } from '../../etcd/discovery/host-files.ts';
+import {
+  findOwnUnit,
+  type Launch,
+  listUnreadableLaunches,
+  type NextStart,
+  type NextStartQuery,
+  readNextStart,
+} from '../../etcd/discovery/next-start.ts';
+import { isInSameNamespace } from '../../etcd/discovery/processes.ts';
+import { findNewProgram, listOtherManifests, readImageVersion } from '../../etcd/discovery/settings-drift.ts';
+import { detectVisibility, type Visibility } from '../../etcd/discovery/visibility.ts';
+import { readProcessStart } from '../../etcd/host/process-stats.ts';
+import { type LocalConnection, toDataLocation } from '../../etcd/wal/local-connection.ts';
+import { findWalOwner } from '../../etcd/wal/wal-files.ts';
 import { type DistributionId, getDistributionProfile, getRancherRoot } from '../../model/commands/distributions.ts';
 import { toKubeletLogFile } from '../../model/commands/exit-advice.ts';
 import { isPresent } from '../../model/core/step.ts';
@@ -17,24 +35,6 @@ import { callWithDeadline } from '../../system/guarded-fs/guarded-fs.ts';
 import { listLocalAddresses } from '../../system/host-addresses.ts';
 import { shorten, shortenAll } from '../../text/shorten.ts';
 import { mapValues } from '../../util/collections.ts';
-import { findApiServerClient } from '../discovery/api-server-client.ts';
-import type { EtcdSettings } from '../discovery/evaluate-settings.ts';
-import { parseMember } from '../discovery/evaluate-settings.ts';
-import { type HostFiles, openHost } from '../discovery/host-files.ts';
-import {
-  findOwnUnit,
-  type Launch,
-  listUnreadableLaunches,
-  type NextStart,
-  type NextStartQuery,
-  readNextStart,
-} from '../discovery/next-start.ts';
-import { isInSameNamespace } from '../discovery/processes.ts';
-import { findNewProgram, listOtherManifests, readImageVersion } from '../discovery/settings-drift.ts';
-import { detectVisibility, type Visibility } from '../discovery/visibility.ts';
-import { readProcessStart } from '../host/process-stats.ts';
-import { type LocalConnection, toDataLocation } from '../wal/local-connection.ts';
-import { findWalOwner } from '../wal/wal-files.ts';
 import { findLaunchChanges } from './changed-files.ts';
 import { findTruncatedWal } from './data-faults.ts';
 import { readPodError } from './kubelet-errors.ts';

@@ -1,8 +1,8 @@
+import type { HostFiles } from '../../etcd/discovery/host-files.ts';
 import type { PodError } from '../../model/sample/local-node.ts';
 import { toDisposable } from '../../system/disposable.ts';
 import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
 import { quoteLogText } from '../../text/redact-log.ts';
-import type { HostFiles } from '../discovery/host-files.ts';
 
 /** The kubelet retries a pod at least every five minutes. */
 const maxAgeMs = 330_000;

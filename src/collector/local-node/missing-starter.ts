@@ -1,13 +1,13 @@
 import { basename } from 'node:path';
+import { parsePodContainers } from '../../etcd/discovery/containers.ts';
+import { existsOnHost, type HostFiles } from '../../etcd/discovery/host-files.ts';
+import { isKubeadmMember, type NextStart } from '../../etcd/discovery/next-start.ts';
+import { findProcesses } from '../../etcd/discovery/processes.ts';
+import { canSeeUnits, hasInstallLink, isUnitMasked, readUnit } from '../../etcd/discovery/systemd/read-unit.ts';
+import { readHostYaml } from '../../etcd/discovery/yaml-values.ts';
 import type { FaultFact } from '../../model/sample/fault-facts.ts';
 import type { StartFault } from '../../model/sample/local-node.ts';
 import { getNested } from '../../util/json.ts';
-import { parsePodContainers } from '../discovery/containers.ts';
-import { existsOnHost, type HostFiles } from '../discovery/host-files.ts';
-import { isKubeadmMember, type NextStart } from '../discovery/next-start.ts';
-import { findProcesses } from '../discovery/processes.ts';
-import { canSeeUnits, hasInstallLink, isUnitMasked, readUnit } from '../discovery/systemd/read-unit.ts';
-import { readHostYaml } from '../discovery/yaml-values.ts';
 import { canJudgePath, type StartContext } from './start-context.ts';
 import { isUnknownToSystemd, type ShownUnit, startsAtBoot } from './supervisor.ts';
 

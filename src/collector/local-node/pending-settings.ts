@@ -1,4 +1,16 @@
 import { isIP } from 'node:net';
+import { type FileFailure, getFileFailure } from '../../etcd/discovery/candidate.ts';
+import { readK0sConfig } from '../../etcd/discovery/distributions/embedded.ts';
+import {
+  getEtcdDirectory,
+  listEtcdArgValues,
+  type RancherProduct,
+  readRancherSettings,
+} from '../../etcd/discovery/distributions/rancher.ts';
+import type { EtcdSettings } from '../../etcd/discovery/evaluate-settings.ts';
+import { existsOnHost, type HostFiles } from '../../etcd/discovery/host-files.ts';
+import type { Launch } from '../../etcd/discovery/next-start.ts';
+import { splitUrls } from '../../etcd/discovery/urls.ts';
 import { findRejectedValues, type RejectedValue } from '../../model/releases/rejected-values.ts';
 import {
   findInvalidValues,
@@ -7,18 +19,6 @@ import {
   findWrongTypes,
 } from '../../model/releases/setting-faults.ts';
 import { isLoopback } from '../../util/address.ts';
-import { type FileFailure, getFileFailure } from '../discovery/candidate.ts';
-import { readK0sConfig } from '../discovery/distributions/embedded.ts';
-import {
-  getEtcdDirectory,
-  listEtcdArgValues,
-  type RancherProduct,
-  readRancherSettings,
-} from '../discovery/distributions/rancher.ts';
-import type { EtcdSettings } from '../discovery/evaluate-settings.ts';
-import { existsOnHost, type HostFiles } from '../discovery/host-files.ts';
-import type { Launch } from '../discovery/next-start.ts';
-import { splitUrls } from '../discovery/urls.ts';
 
 /** A value that RKE2, K3s or k0s passes to etcd at its next start. `key` is what the user wrote in `file`. */
 type PendingSetting = {

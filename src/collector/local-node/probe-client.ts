@@ -1,11 +1,11 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Connection, TlsFiles } from '../../etcd/transport/connection.ts';
+import { toSampleError } from '../../etcd/transport/etcd-error.ts';
+import { createEtcdClient } from '../../etcd/transport/grpc/etcd-client.ts';
+import { createClientContext } from '../../etcd/transport/member-clients.ts';
 import type { ClientProbe, MemberSample, SampleError } from '../../model/sample/sample.ts';
 import { toDisposable } from '../../system/disposable.ts';
 import { runUnlessHung } from '../../system/guarded-fs/deferred-fs.ts';
-import type { Connection, TlsFiles } from '../transport/connection.ts';
-import { toSampleError } from '../transport/etcd-error.ts';
-import { createEtcdClient } from '../transport/grpc/etcd-client.ts';
-import { createClientContext } from '../transport/member-clients.ts';
 
 /**
  * Connects as the API server does, and requests Status, which reads no key. It fails only if

@@ -1,10 +1,10 @@
 import { dirname } from 'node:path';
+import { readRancherSettings } from '../../etcd/discovery/distributions/rancher.ts';
+import type { HostFiles } from '../../etcd/discovery/host-files.ts';
+import type { Launch } from '../../etcd/discovery/next-start.ts';
 import type { StartFault } from '../../model/sample/local-node.ts';
 import { runUnlessHung } from '../../system/guarded-fs/deferred-fs.ts';
 import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
-import { readRancherSettings } from '../discovery/distributions/rancher.ts';
-import type { HostFiles } from '../discovery/host-files.ts';
-import type { Launch } from '../discovery/next-start.ts';
 import { canJudgePath, isGenerated, type StartContext } from './start-context.ts';
 
 // Before an RKE2 or K3s server starts etcd, it compares the files that all servers share with those in the datastore.

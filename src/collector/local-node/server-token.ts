@@ -1,16 +1,16 @@
 import { createHash } from 'node:crypto';
 import { resolve } from 'node:path';
+import { type RancherProduct, readRancherSettings } from '../../etcd/discovery/distributions/rancher.ts';
+import type { Launch } from '../../etcd/discovery/next-start.ts';
+import { canSeeUnits } from '../../etcd/discovery/systemd/read-unit.ts';
+import { canSeePath } from '../../etcd/discovery/visibility.ts';
+import type { Connection } from '../../etcd/transport/connection.ts';
+import { createEtcdClient } from '../../etcd/transport/grpc/etcd-client.ts';
+import { toPrefixRange } from '../../etcd/transport/grpc/key-ranges.ts';
+import { createClientContext } from '../../etcd/transport/member-clients.ts';
 import type { StartFault } from '../../model/sample/local-node.ts';
 import { toDisposable } from '../../system/disposable.ts';
 import { runUnlessHung } from '../../system/guarded-fs/deferred-fs.ts';
-import { type RancherProduct, readRancherSettings } from '../discovery/distributions/rancher.ts';
-import type { Launch } from '../discovery/next-start.ts';
-import { canSeeUnits } from '../discovery/systemd/read-unit.ts';
-import { canSeePath } from '../discovery/visibility.ts';
-import type { Connection } from '../transport/connection.ts';
-import { createEtcdClient } from '../transport/grpc/etcd-client.ts';
-import { toPrefixRange } from '../transport/grpc/key-ranges.ts';
-import { createClientContext } from '../transport/member-clients.ts';
 import { findServerDirectory } from './rancher-start.ts';
 import { canJudgePath, isExpandedLater, type StartContext } from './start-context.ts';
 

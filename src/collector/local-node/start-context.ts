@@ -1,10 +1,10 @@
 import { dirname, isAbsolute } from 'node:path';
+import type { ApiServerClient } from '../../etcd/discovery/distributions/static-pods.ts';
+import type { EtcdSettings } from '../../etcd/discovery/evaluate-settings.ts';
+import type { HostFiles } from '../../etcd/discovery/host-files.ts';
+import type { Launch } from '../../etcd/discovery/next-start.ts';
+import { canSeePath, type Visibility } from '../../etcd/discovery/visibility.ts';
 import type { MemberSample } from '../../model/sample/sample.ts';
-import type { ApiServerClient } from '../discovery/distributions/static-pods.ts';
-import type { EtcdSettings } from '../discovery/evaluate-settings.ts';
-import type { HostFiles } from '../discovery/host-files.ts';
-import type { Launch } from '../discovery/next-start.ts';
-import { canSeePath, type Visibility } from '../discovery/visibility.ts';
 
 /** The next start of the local etcd, and what it is compared with. */
 export type StartContext = {

@@ -1,8 +1,8 @@
+import { readProgramOutput } from '../../etcd/host/program-output.ts';
+import { hasJournal, readJournalPart } from '../../etcd/host/read-journal.ts';
 import { isPresent } from '../../model/core/step.ts';
 import type { PodError, StartFault, SupervisorSample } from '../../model/sample/local-node.ts';
 import { quoteLogText } from '../../text/redact-log.ts';
-import { readProgramOutput } from '../host/program-output.ts';
-import { hasJournal, readJournalPart } from '../host/read-journal.ts';
 import { findPodError } from './kubelet-errors.ts';
 import type { StartContext } from './start-context.ts';
 

@@ -1,5 +1,8 @@
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
+import type { EtcdSettings } from '../../etcd/discovery/evaluate-settings.ts';
+import { splitUrls } from '../../etcd/discovery/urls.ts';
+import { listKeyUsages } from '../../etcd/transport/tls-errors.ts';
 import type { FaultFact } from '../../model/sample/fault-facts.ts';
 import type { StartFault } from '../../model/sample/local-node.ts';
 import { isTrueSetting } from '../../model/sample/next-start.ts';
@@ -7,9 +10,6 @@ import { deferredFs } from '../../system/guarded-fs/deferred-fs.ts';
 import { tryOr } from '../../system/try-or.ts';
 import { isLoopback, stripBrackets } from '../../util/address.ts';
 import { joinFirstFew } from '../../util/strings.ts';
-import type { EtcdSettings } from '../discovery/evaluate-settings.ts';
-import { splitUrls } from '../discovery/urls.ts';
-import { listKeyUsages } from '../transport/tls-errors.ts';
 import { findListenUrl, isWildcard } from './address-faults.ts';
 import { canJudgePath, isGenerated, type StartContext } from './start-context.ts';
 

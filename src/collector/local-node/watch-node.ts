@@ -1,10 +1,10 @@
+import type { NodeWatcher } from '../../etcd/host/local-hosts.ts';
+import type { LocalConnection } from '../../etcd/wal/local-connection.ts';
 import { listFaults } from '../../model/commands/fault-advice.ts';
 import { countRestarts, hasResponded, isOnThisHost } from '../../model/sample/access.ts';
 import { faultEffects } from '../../model/sample/local-node.ts';
 import type { ClientProbe, ClusterSample, LocalNode } from '../../model/sample/sample.ts';
 import { isDue } from '../../util/time.ts';
-import type { NodeWatcher } from '../host/local-hosts.ts';
-import type { LocalConnection } from '../wal/local-connection.ts';
 import type { createNodeInspector, InspectedNode, NodeQuery } from './inspect-node.ts';
 
 /** etcd logs each rejected probe of the API server's certificate. */

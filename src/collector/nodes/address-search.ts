@@ -1,8 +1,8 @@
+import { parseNodeAddresses } from '../../etcd/files/kubernetes-objects.ts';
 import { maxScannedNodes } from '../../model/sample/kubernetes-sample.ts';
 import type { MemberSample } from '../../model/sample/sample.ts';
 import { isLoopback } from '../../util/address.ts';
 import { hourMs } from '../../util/time.ts';
-import { parseNodeAddresses } from '../etcd-files/kubernetes-objects.ts';
 import { decodeObjectName, type ReadValues, toNodeRange } from './node-keys.ts';
 
 export type MemberAddresses = Pick<MemberSample, 'id' | 'name' | 'peerUrls' | 'clientUrls'>;

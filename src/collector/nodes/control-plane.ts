@@ -1,3 +1,7 @@
+import { type LeaseState, parseLeaseState } from '../../etcd/files/kubernetes-objects.ts';
+import { decodeUtf8 } from '../../etcd/files/protobuf-fields.ts';
+import { toPrefixRange } from '../../etcd/transport/grpc/key-ranges.ts';
+import { isDenied } from '../../etcd/transport/grpc/rpc-errors.ts';
 import { isMaintenanceLikely } from '../../model/history/cordoned-nodes.ts';
 import { leaseReadDelayMs } from '../../model/history/lease-renewals.ts';
 import { hasPrivatePort, seesLeader } from '../../model/sample/access.ts';
@@ -6,10 +10,6 @@ import type { ClusterSample } from '../../model/sample/sample.ts';
 import { waitAtMost } from '../../system/deadline.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { shorten } from '../../text/shorten.ts';
-import { type LeaseState, parseLeaseState } from '../etcd-files/kubernetes-objects.ts';
-import { decodeUtf8 } from '../etcd-files/protobuf-fields.ts';
-import { toPrefixRange } from '../transport/grpc/key-ranges.ts';
-import { isDenied } from '../transport/grpc/rpc-errors.ts';
 import { createMemberlessNodes, type EtcdProbe } from './memberless-nodes.ts';
 import { guardReader, type NodeReaders } from './node-cache.ts';
 import { decodeObjectName, openShiftPrefix, type ReadValues } from './node-keys.ts';

@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { NodeState } from '../../etcd/files/kubernetes-objects.ts';
+import type { WalListener } from '../../etcd/wal/write-counter.ts';
 import { maxMaintenanceSeconds } from '../../model/history/cordoned-nodes.ts';
 import { guessNodeNames, type MemberNode } from '../../model/sample/kubernetes-sample.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
-import type { NodeState } from '../etcd-files/kubernetes-objects.ts';
-import type { WalListener } from '../wal/write-counter.ts';
 import { type ControlPlaneOptions, createControlPlane } from './control-plane.ts';
 import { probeEtcdTwice } from './memberless-nodes.ts';
 import { createNodeCache, guardReader, type LastNodeRead, type NodeReaders } from './node-cache.ts';

@@ -1,14 +1,14 @@
 import { isIP } from 'node:net';
-import type { MemberlessNode, RoleNodes } from '../../model/sample/kubernetes-sample.ts';
-import type { ClusterSample } from '../../model/sample/sample.ts';
-import { getUrlPort, isLoopback, joinHostPort } from '../../util/address.ts';
 import {
   parseLeaseRenewal,
   parseNodeAddresses,
   parseNodeCreation,
   parseNodeState,
-} from '../etcd-files/kubernetes-objects.ts';
-import { isEtcdPeerPort, probePeerPort } from '../transport/port-probe.ts';
+} from '../../etcd/files/kubernetes-objects.ts';
+import { isEtcdPeerPort, probePeerPort } from '../../etcd/transport/port-probe.ts';
+import type { MemberlessNode, RoleNodes } from '../../model/sample/kubernetes-sample.ts';
+import type { ClusterSample } from '../../model/sample/sample.ts';
+import { getUrlPort, isLoopback, joinHostPort } from '../../util/address.ts';
 import { type ReadValues, toNodeKey, toNodeLeaseKey } from './node-keys.ts';
 
 export type EtcdProbe = (url: URL) => Promise<boolean>;

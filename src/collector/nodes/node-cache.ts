@@ -1,9 +1,9 @@
+import { isDenied } from '../../etcd/transport/grpc/rpc-errors.ts';
 import { seesLeader } from '../../model/sample/access.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
 import { waitAtMost } from '../../system/deadline.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { shorten } from '../../text/shorten.ts';
-import { isDenied } from '../transport/grpc/rpc-errors.ts';
 import type { ReadValues } from './node-keys.ts';
 import { deniedBackoffMs, readNodes, type StoredNodes } from './read-nodes.ts';
 

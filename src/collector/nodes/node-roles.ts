@@ -1,6 +1,6 @@
+import { parseNodeRoles } from '../../etcd/files/kubernetes-objects.ts';
 import { maxScannedNodes, type RoleNodes } from '../../model/sample/kubernetes-sample.ts';
 import { hourMs } from '../../util/time.ts';
-import { parseNodeRoles } from '../etcd-files/kubernetes-objects.ts';
 import { nodesPerPage } from './address-search.ts';
 import { decodeObjectName, type ReadValues, toNodeKey, toNodeRange } from './node-keys.ts';
 

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type NodeState, parseLeaseRenewal, parseNodeState } from '../etcd-files/kubernetes-objects.ts';
-import type { KeyWrite } from '../transport/key-write.ts';
-import type { WalListener } from '../wal/write-counter.ts';
+import { type NodeState, parseLeaseRenewal, parseNodeState } from '../../etcd/files/kubernetes-objects.ts';
+import type { KeyWrite } from '../../etcd/transport/key-write.ts';
+import type { WalListener } from '../../etcd/wal/write-counter.ts';
 import { getKeyBasename, nodeLeaseNamespace } from './node-keys.ts';
 
 /** Node writes seen in the WAL since the previous sample. */

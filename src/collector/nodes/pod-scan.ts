@@ -1,4 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import { toPrefixRange } from '../../etcd/transport/grpc/key-ranges.ts';
+import { isDenied } from '../../etcd/transport/grpc/rpc-errors.ts';
+import { type FetchPage, isTooLarge, walkRange } from '../../etcd/transport/grpc/walk-range.ts';
 import { getMemberLabel, hasResponded, isLearner, seesLeader } from '../../model/sample/access.ts';
 import { hasAlarm } from '../../model/sample/alarms.ts';
 import type { PodScanSample } from '../../model/sample/kubernetes-sample.ts';
@@ -6,9 +9,6 @@ import type { ClusterSample } from '../../model/sample/sample.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { shorten } from '../../text/shorten.ts';
 import { sumBy } from '../../util/math.ts';
-import { toPrefixRange } from '../transport/grpc/key-ranges.ts';
-import { isDenied } from '../transport/grpc/rpc-errors.ts';
-import { type FetchPage, isTooLarge, walkRange } from '../transport/grpc/walk-range.ts';
 import type { ReadValues } from './node-keys.ts';
 import { deniedBackoffMs } from './read-nodes.ts';
 

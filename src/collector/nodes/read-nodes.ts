@@ -1,13 +1,13 @@
-import { guessNodeNames, type MemberNode } from '../../model/sample/kubernetes-sample.ts';
 import {
   type NodeState,
   parseLeaseRenewal,
   parseNodeState,
   parseRebootEvent,
-} from '../etcd-files/kubernetes-objects.ts';
-import { readObjectEnvelope } from '../etcd-files/object-envelope.ts';
-import { isDenied, needsNewToken } from '../transport/grpc/rpc-errors.ts';
-import type { KeyRange } from '../transport/grpc/rpcs.ts';
+} from '../../etcd/files/kubernetes-objects.ts';
+import { readObjectEnvelope } from '../../etcd/files/object-envelope.ts';
+import { isDenied, needsNewToken } from '../../etcd/transport/grpc/rpc-errors.ts';
+import type { KeyRange } from '../../etcd/transport/grpc/rpcs.ts';
+import { guessNodeNames, type MemberNode } from '../../model/sample/kubernetes-sample.ts';
 import {
   type AddressSearch,
   advanceAddressSearch,

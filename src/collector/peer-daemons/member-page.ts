@@ -1,5 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import * as z from 'zod';
+import { internPageShape } from '../../etcd/metrics/parse-metrics.ts';
+import { EtcdError } from '../../etcd/transport/etcd-error.ts';
 import { isGapBetween } from '../../model/history/store/elapsed-time.ts';
 import { listReportedRisks } from '../../model/maintenance/reported-risks.ts';
 import { hostCounters, hostGauges } from '../../model/sample/host-sample.ts';
@@ -7,10 +9,8 @@ import type { MetricSet, PageShape } from '../../model/sample/metric-set.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
 import { redactUrls } from '../../text/clean.ts';
 import { isRecord } from '../../util/json.ts';
-import { internPageShape } from '../metrics/parse-metrics.ts';
 import { fromRecordedSample, sampleSchema, seriesKeySchema, toRecordedSample } from '../recording/recording-format.ts';
 import { createV1Migration } from '../recording/v1/migrate-sample.ts';
-import { EtcdError } from '../transport/etcd-error.ts';
 
 const format = 'etcdoc/member/v2';
 

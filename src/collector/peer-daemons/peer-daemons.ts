@@ -1,3 +1,8 @@
+import type { Connection } from '../../etcd/transport/connection.ts';
+import { EtcdError } from '../../etcd/transport/etcd-error.ts';
+import type { ListedMember } from '../../etcd/transport/grpc/etcd-client.ts';
+import { createHttpPageReader } from '../../etcd/transport/page-reader.ts';
+import { openTlsStore } from '../../etcd/transport/tls-store.ts';
 import { listReportedRisks } from '../../model/maintenance/reported-risks.ts';
 import { hasResponded } from '../../model/sample/access.ts';
 import type { HostSample } from '../../model/sample/host-sample.ts';
@@ -8,11 +13,6 @@ import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { isLoopback } from '../../util/address.ts';
 import { dropUnlistedIds } from '../../util/collections.ts';
-import type { Connection } from '../transport/connection.ts';
-import { EtcdError } from '../transport/etcd-error.ts';
-import type { ListedMember } from '../transport/grpc/etcd-client.ts';
-import { createHttpPageReader } from '../transport/page-reader.ts';
-import { openTlsStore } from '../transport/tls-store.ts';
 import { createPeerMetrics, type PeerMetrics } from './peer-metrics.ts';
 
 /** Access to the etcdoc daemons on the members' hosts. */

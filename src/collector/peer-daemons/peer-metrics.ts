@@ -1,9 +1,9 @@
+import { EtcdError } from '../../etcd/transport/etcd-error.ts';
+import type { FetchedPage, HttpPageReader } from '../../etcd/transport/page-reader.ts';
 import type { HostSample } from '../../model/sample/host-sample.ts';
 import type { PageShape } from '../../model/sample/metric-set.ts';
 import type { MetricsSample } from '../../model/sample/sample.ts';
 import { formatDuration } from '../../util/format.ts';
-import { EtcdError } from '../transport/etcd-error.ts';
-import type { FetchedPage, HttpPageReader } from '../transport/page-reader.ts';
 import type { MemberPageContent } from './member-page.ts';
 
 /** Reads a member's metrics from the daemon on its host, as a fallback for the member's own page. */

@@ -1,16 +1,16 @@
+import { openKernelFiles } from '../../etcd/host/kernel-files.ts';
+import { listEtcdProcessStats, matchByListener } from '../../etcd/host/member-process.ts';
+import { watchStartFiles } from '../../etcd/host/start-files.ts';
+import type { Connection } from '../../etcd/transport/connection.ts';
+import { listChainNames, readServerHello } from '../../etcd/transport/server-hello.ts';
+import { formatDn } from '../../etcd/transport/tls-errors.ts';
+import type { TlsMaterial } from '../../etcd/transport/tls-store.ts';
 import type { ClusterSample, SampleError } from '../../model/sample/sample.ts';
 import { waitAtMost } from '../../system/deadline.ts';
 import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { readTrustedCas } from '../../system/pem/pem-files.ts';
 import { shorten } from '../../text/shorten.ts';
 import { joinNames } from '../../util/format.ts';
-import { openKernelFiles } from '../host/kernel-files.ts';
-import { listEtcdProcessStats, matchByListener } from '../host/member-process.ts';
-import { watchStartFiles } from '../host/start-files.ts';
-import type { Connection } from '../transport/connection.ts';
-import { listChainNames, readServerHello } from '../transport/server-hello.ts';
-import { formatDn } from '../transport/tls-errors.ts';
-import type { TlsMaterial } from '../transport/tls-store.ts';
 
 const intervalMs = 30_000;
 /** A slower result goes into the next sample. */

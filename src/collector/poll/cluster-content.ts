@@ -1,11 +1,11 @@
+import { type IsServerName, matchPolledServerNames } from '../../etcd/files/server-names.ts';
+import type { LocalConnection } from '../../etcd/wal/local-connection.ts';
+import { createLocalWalSampler } from '../../etcd/wal/wal-sampler.ts';
+import type { WalListener } from '../../etcd/wal/write-counter.ts';
 import { getDistributionProfile } from '../../model/commands/distributions.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
-import { type IsServerName, matchPolledServerNames } from '../etcd-files/server-names.ts';
 import { createMemberNodes } from '../nodes/member-nodes.ts';
 import type { ReadValues } from '../nodes/node-keys.ts';
-import type { LocalConnection } from '../wal/local-connection.ts';
-import { createLocalWalSampler } from '../wal/wal-sampler.ts';
-import type { WalListener } from '../wal/write-counter.ts';
 import type { VoterClient } from './member-reads.ts';
 
 /** Adds the members' Kubernetes nodes to a sample. With `readsAll`, also adds WAL writes and the control plane. */

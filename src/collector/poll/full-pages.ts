@@ -1,10 +1,10 @@
+import { createScraper } from '../../etcd/metrics/scrape.ts';
+import type { Connection } from '../../etcd/transport/connection.ts';
+import { indexByRedactedUrl } from '../../etcd/transport/endpoint.ts';
+import { openTlsStore } from '../../etcd/transport/tls-store.ts';
 import type { FamilyDeclarations } from '../../model/metrics/families.ts';
 import { findPageMemberId, type PageShape } from '../../model/sample/metric-set.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
-import { createScraper } from '../metrics/scrape.ts';
-import type { Connection } from '../transport/connection.ts';
-import { indexByRedactedUrl } from '../transport/endpoint.ts';
-import { openTlsStore } from '../transport/tls-store.ts';
 import { toMetricsUrl } from './metrics-urls.ts';
 
 /** A sample with all metric families. The members in `partialIds` keep only the families that they had. */

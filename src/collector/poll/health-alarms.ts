@@ -1,3 +1,5 @@
+import { releasePage } from '../../etcd/transport/page-buffers.ts';
+import { createHttpPageReader, type HttpPageOptions } from '../../etcd/transport/page-reader.ts';
 import { getMetricsRoute, isLearner, seesLeader } from '../../model/sample/access.ts';
 import { knownAlarms } from '../../model/sample/alarms.ts';
 import { handledCallsFamily } from '../../model/sample/client-errors.ts';
@@ -6,8 +8,6 @@ import { sumSeries } from '../../model/sample/series-index.ts';
 import { compareVersions, getMemberVersion } from '../../model/sample/versions.ts';
 import { dropUnlistedIds } from '../../util/collections.ts';
 import { isRecord, tryParseJson } from '../../util/json.ts';
-import { releasePage } from '../transport/page-buffers.ts';
-import { createHttpPageReader, type HttpPageOptions } from '../transport/page-reader.ts';
 
 type HealthOptions = Pick<HttpPageOptions, 'tls' | 'dialTimeoutMs' | 'signal'> & {
   /** Maps redacted metrics URLs to the real ones. */

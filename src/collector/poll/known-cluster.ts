@@ -1,3 +1,8 @@
+import { toEndpointKey } from '../../etcd/transport/endpoint.ts';
+import { toSampleError } from '../../etcd/transport/etcd-error.ts';
+import type { ListedMember } from '../../etcd/transport/grpc/etcd-client.ts';
+import type { Responder } from '../../etcd/transport/grpc/responder.ts';
+import { listMemberAddresses } from '../../etcd/transport/member-addresses.ts';
 import { isStatusDenied } from '../../model/sample/access.ts';
 import { isLoopbackUrl } from '../../model/sample/client-urls.ts';
 import {
@@ -15,11 +20,6 @@ import {
   type UnpolledMember,
 } from '../../model/sample/sample.ts';
 import { shorten } from '../../text/shorten.ts';
-import { toEndpointKey } from '../transport/endpoint.ts';
-import { toSampleError } from '../transport/etcd-error.ts';
-import type { ListedMember } from '../transport/grpc/etcd-client.ts';
-import type { Responder } from '../transport/grpc/responder.ts';
-import { listMemberAddresses } from '../transport/member-addresses.ts';
 
 export type KnownCluster = ReturnType<typeof createKnownCluster>;
 

@@ -1,14 +1,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { EtcdNode } from '../../etcd/kubernetes/etcd-nodes.ts';
+import { getLogin } from '../../etcd/kubernetes/login.ts';
+import { getRetryDelayMs, type Tunnel } from '../../etcd/kubernetes/tunnel.ts';
+import { createTunnels, type TunnelsOptions } from '../../etcd/kubernetes/tunnels.ts';
+import { EtcdError, toSampleError } from '../../etcd/transport/etcd-error.ts';
 import { placeholderPrefix } from '../../model/sample/access.ts';
 import { findPageMemberId } from '../../model/sample/metric-set.ts';
 import type { ClusterSample, MemberSample, MetricsSample, SampleError } from '../../model/sample/sample.ts';
 import { sumSeries } from '../../model/sample/series-index.ts';
 import { waitAtMost } from '../../system/deadline.ts';
-import type { EtcdNode } from '../kubernetes/etcd-nodes.ts';
-import { getLogin } from '../kubernetes/login.ts';
-import { getRetryDelayMs, type Tunnel } from '../kubernetes/tunnel.ts';
-import { createTunnels, type TunnelsOptions } from '../kubernetes/tunnels.ts';
-import { EtcdError, toSampleError } from '../transport/etcd-error.ts';
 import { createPeerWitness, listPeers, type PeerReport } from './peer-witness.ts';
 import { tunnelOpening } from './tunnel-metrics.ts';
 

@@ -1,10 +1,10 @@
+import type { ConfiguredPeers } from '../../etcd/discovery/candidate.ts';
+import { toEndpointKey } from '../../etcd/transport/endpoint.ts';
+import { retryOnReset } from '../../etcd/transport/etcd-error.ts';
+import type { EtcdClient, ListedMember } from '../../etcd/transport/grpc/etcd-client.ts';
+import { isLearnerRefusal } from '../../etcd/transport/grpc/rpc-errors.ts';
+import { sendToAny } from '../../etcd/transport/hedged-request.ts';
 import { getRemainingMs, waitAtMost } from '../../system/deadline.ts';
-import type { ConfiguredPeers } from '../discovery/candidate.ts';
-import { toEndpointKey } from '../transport/endpoint.ts';
-import { retryOnReset } from '../transport/etcd-error.ts';
-import type { EtcdClient, ListedMember } from '../transport/grpc/etcd-client.ts';
-import { isLearnerRefusal } from '../transport/grpc/rpc-errors.ts';
-import { sendToAny } from '../transport/hedged-request.ts';
 import type { KnownCluster } from './known-cluster.ts';
 
 /** Responses are recorded in `cluster`. The deadline is in monotonic ms. */

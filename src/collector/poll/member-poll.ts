@@ -1,15 +1,15 @@
+import type { Scraper } from '../../etcd/metrics/scrape.ts';
+import { EtcdError, toSampleError } from '../../etcd/transport/etcd-error.ts';
+import type { EtcdClient, ListedMember } from '../../etcd/transport/grpc/etcd-client.ts';
+import type { Responder } from '../../etcd/transport/grpc/responder.ts';
+import { isDenied } from '../../etcd/transport/grpc/rpc-errors.ts';
+import { collectMemberHosts } from '../../etcd/transport/member-addresses.ts';
 import { isRefusal } from '../../model/sample/access.ts';
 import type { MemberSample, SampleError, StatusSample } from '../../model/sample/sample.ts';
 import { getRemainingMs, hasTimeLeft } from '../../system/deadline.ts';
 import { isLoopback } from '../../util/address.ts';
-import type { Scraper } from '../metrics/scrape.ts';
 import type { PeerDaemonAccess } from '../peer-daemons/peer-daemons.ts';
 import { createPeerMetrics } from '../peer-daemons/peer-metrics.ts';
-import { EtcdError, toSampleError } from '../transport/etcd-error.ts';
-import type { EtcdClient, ListedMember } from '../transport/grpc/etcd-client.ts';
-import type { Responder } from '../transport/grpc/responder.ts';
-import { isDenied } from '../transport/grpc/rpc-errors.ts';
-import { collectMemberHosts } from '../transport/member-addresses.ts';
 import { createMetricsSource } from './metrics-source.ts';
 import { listDefaultMetricsUrls, type MetricsUrls } from './metrics-urls.ts';
 

@@ -1,10 +1,10 @@
+import type { Scraper } from '../../etcd/metrics/scrape.ts';
+import { toEndpointKey } from '../../etcd/transport/endpoint.ts';
+import type { ClientContext } from '../../etcd/transport/grpc/caller.ts';
+import { createEtcdClient, type EtcdClient, type ListedMember } from '../../etcd/transport/grpc/etcd-client.ts';
 import type { MemberSample } from '../../model/sample/sample.ts';
 import { getRemainingMs, waitAtMost } from '../../system/deadline.ts';
-import type { Scraper } from '../metrics/scrape.ts';
 import type { PeerDaemonAccess } from '../peer-daemons/peer-daemons.ts';
-import { toEndpointKey } from '../transport/endpoint.ts';
-import type { ClientContext } from '../transport/grpc/caller.ts';
-import { createEtcdClient, type EtcdClient, type ListedMember } from '../transport/grpc/etcd-client.ts';
 import type { KnownCluster } from './known-cluster.ts';
 import { createMemberPoll, type MemberPoll } from './member-poll.ts';
 import type { MetricsUrls } from './metrics-urls.ts';

@@ -1,13 +1,13 @@
 import { Code } from '@connectrpc/connect';
+import { EtcdError, toSampleError } from '../../etcd/transport/etcd-error.ts';
+import type { EtcdClient, KeyWithValue } from '../../etcd/transport/grpc/etcd-client.ts';
+import { isDenied, needsNewToken } from '../../etcd/transport/grpc/rpc-errors.ts';
+import { decodeLock, lockKey } from '../../etcd/transport/lock-key.ts';
 import { timings } from '../../model/core/timings.ts';
 import { isLearner, seesLeader } from '../../model/sample/access.ts';
 import { findHighestStatus, findLeaderSample } from '../../model/sample/raft-status.ts';
 import type { ClusterSample, LinearizableSample, MemberSample } from '../../model/sample/sample.ts';
 import { waitAtMost } from '../../system/deadline.ts';
-import { EtcdError, toSampleError } from '../transport/etcd-error.ts';
-import type { EtcdClient, KeyWithValue } from '../transport/grpc/etcd-client.ts';
-import { isDenied, needsNewToken } from '../transport/grpc/rpc-errors.ts';
-import { decodeLock, lockKey } from '../transport/lock-key.ts';
 
 export type VoterClient = { readonly id: string; readonly client: EtcdClient };
 

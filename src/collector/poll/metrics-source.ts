@@ -1,11 +1,11 @@
+import type { Scraper } from '../../etcd/metrics/scrape.ts';
+import { EtcdError, toSampleError } from '../../etcd/transport/etcd-error.ts';
 import { findPageMemberId, type PageShape } from '../../model/sample/metric-set.ts';
 import type { ErrorKind, MemberSample, MetricsSample, SampleError } from '../../model/sample/sample.ts';
 import { sumSeries } from '../../model/sample/series-index.ts';
 import { getRemainingMs, hasTimeLeft } from '../../system/deadline.ts';
 import { isLoopback } from '../../util/address.ts';
-import type { Scraper } from '../metrics/scrape.ts';
 import type { PeerMetrics } from '../peer-daemons/peer-metrics.ts';
-import { EtcdError, toSampleError } from '../transport/etcd-error.ts';
 import type { MetricsUrls } from './metrics-urls.ts';
 
 type MetricsRead =

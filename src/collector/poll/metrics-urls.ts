@@ -1,9 +1,9 @@
+import type { Scraper } from '../../etcd/metrics/scrape.ts';
+import { toSampleError } from '../../etcd/transport/etcd-error.ts';
+import { collectMemberHosts } from '../../etcd/transport/member-addresses.ts';
 import { findPageMemberId } from '../../model/sample/metric-set.ts';
 import type { EndpointSample, MemberSample, SampleError } from '../../model/sample/sample.ts';
 import { getRemainingMs } from '../../system/deadline.ts';
-import type { Scraper } from '../metrics/scrape.ts';
-import { toSampleError } from '../transport/etcd-error.ts';
-import { collectMemberHosts } from '../transport/member-addresses.ts';
 
 export type MetricsUrls = ReturnType<typeof createMetricsUrls>;
 

@@ -1,4 +1,15 @@
 import { isIP } from 'node:net';
+import { openKernelFiles } from '../../etcd/host/kernel-files.ts';
+import { findStoppedListener } from '../../etcd/host/member-process.ts';
+import { describeClosed } from '../../etcd/transport/connection-errors.ts';
+import {
+  guessPeerPort,
+  isEtcdPeerPort,
+  type PeerPortOptions,
+  probeBothPorts,
+  probePeerPort,
+} from '../../etcd/transport/port-probe.ts';
+import type { LocalConnection } from '../../etcd/wal/local-connection.ts';
 import { hasPrivatePort, hasResponded, seesLeader } from '../../model/sample/access.ts';
 import { listSeries } from '../../model/sample/metric-set.ts';
 import type { PeerPortSample, UnresolvedNames } from '../../model/sample/peer-port-sample.ts';
@@ -8,17 +19,6 @@ import { listLocalAddresses, resolveHostName } from '../../system/host-addresses
 import { shortenAll } from '../../text/shorten.ts';
 import { getUrlPort, isLoopback, parseUrlHost, stripBrackets } from '../../util/address.ts';
 import { clamp } from '../../util/math.ts';
-import { openKernelFiles } from '../host/kernel-files.ts';
-import { findStoppedListener } from '../host/member-process.ts';
-import { describeClosed } from '../transport/connection-errors.ts';
-import {
-  guessPeerPort,
-  isEtcdPeerPort,
-  type PeerPortOptions,
-  probeBothPorts,
-  probePeerPort,
-} from '../transport/port-probe.ts';
-import type { LocalConnection } from '../wal/local-connection.ts';
 
 type PeerProbe = {
   /** A member ID or an endpoint. */

@@ -1,3 +1,6 @@
+import type { Connection } from '../../etcd/transport/connection.ts';
+import { describeCertificate } from '../../etcd/transport/peer-certificate.ts';
+import { internalErrorAlert, listChainNames, readServerHello } from '../../etcd/transport/server-hello.ts';
 import { isWitnessed } from '../../model/sample/access.ts';
 import { findLatentCertificateFaults } from '../../model/sample/certificate-faults.ts';
 import type { PeerTlsSample } from '../../model/sample/peer-port-sample.ts';
@@ -6,9 +9,6 @@ import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { isLoopback, stripBrackets } from '../../util/address.ts';
 import { dropUnlistedIds } from '../../util/collections.ts';
 import { hourMs } from '../../util/time.ts';
-import type { Connection } from '../transport/connection.ts';
-import { describeCertificate } from '../transport/peer-certificate.ts';
-import { internalErrorAlert, listChainNames, readServerHello } from '../transport/server-hello.ts';
 
 /** etcd logs each probe, so they are frequent only while somebody is likely to be replacing a certificate. */
 const intervalMs = { normal: 900_000, atRisk: 15_000, min: 5000 };

@@ -1,9 +1,9 @@
+import { toSampleError } from '../../etcd/transport/etcd-error.ts';
+import type { EtcdClient, ListedMember } from '../../etcd/transport/grpc/etcd-client.ts';
 import { isRefusal } from '../../model/sample/access.ts';
 import { advertisesLoopback, areAllOnLoopback, isLoopbackUrl } from '../../model/sample/client-urls.ts';
 import type { MemberSample, SampleError } from '../../model/sample/sample.ts';
 import { waitAtMost } from '../../system/deadline.ts';
-import { toSampleError } from '../transport/etcd-error.ts';
-import type { EtcdClient, ListedMember } from '../transport/grpc/etcd-client.ts';
 import type { KnownCluster } from './known-cluster.ts';
 
 export type PrivatePorts = ReturnType<typeof createPrivatePorts>;

@@ -1,11 +1,11 @@
+import { toEndpointKey } from '../../etcd/transport/endpoint.ts';
+import type { ClientContext } from '../../etcd/transport/grpc/caller.ts';
+import { createEtcdClient, type EtcdClient } from '../../etcd/transport/grpc/etcd-client.ts';
+import { listExclusiveAddresses } from '../../etcd/transport/member-addresses.ts';
 import { isStatusDenied, isUnstarted } from '../../model/sample/access.ts';
 import { getPeerLinkState, listMetricSets } from '../../model/sample/peer-link-state.ts';
 import type { MemberSample } from '../../model/sample/sample.ts';
 import { getRemainingMs, hasTimeLeft } from '../../system/deadline.ts';
-import { toEndpointKey } from '../transport/endpoint.ts';
-import type { ClientContext } from '../transport/grpc/caller.ts';
-import { createEtcdClient, type EtcdClient } from '../transport/grpc/etcd-client.ts';
-import { listExclusiveAddresses } from '../transport/member-addresses.ts';
 
 type Search = {
   readonly members: readonly MemberSample[];

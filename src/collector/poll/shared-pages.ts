@@ -1,8 +1,8 @@
+import type { Scraper } from '../../etcd/metrics/scrape.ts';
+import { toEndpointKey } from '../../etcd/transport/endpoint.ts';
+import { retryOnReset } from '../../etcd/transport/etcd-error.ts';
 import { findPageMemberId } from '../../model/sample/metric-set.ts';
 import { getRemainingMs } from '../../system/deadline.ts';
-import type { Scraper } from '../metrics/scrape.ts';
-import { toEndpointKey } from '../transport/endpoint.ts';
-import { retryOnReset } from '../transport/etcd-error.ts';
 
 const maxScrapeAttempts = 16;
 

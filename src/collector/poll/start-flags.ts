@@ -1,7 +1,7 @@
+import { toStartFlags } from '../../etcd/host/start-flags.ts';
 import type { MemberSample, StartFlags } from '../../model/sample/sample.ts';
 import { dropUnlistedIds } from '../../util/collections.ts';
 import { isRecord, tryParseJson } from '../../util/json.ts';
-import { toStartFlags } from '../host/start-flags.ts';
 
 const timeoutMs = 2000;
 

@@ -1,13 +1,13 @@
+import type { EtcdNode } from '../../etcd/kubernetes/etcd-nodes.ts';
+import type { Tunnel } from '../../etcd/kubernetes/tunnel.ts';
+import type { Tunnels, TunnelsOptions } from '../../etcd/kubernetes/tunnels.ts';
+import { collectMemberHosts } from '../../etcd/transport/member-addresses.ts';
 import { isHostUnreachable, isStatusDenied } from '../../model/sample/access.ts';
 import { guessNodeNames } from '../../model/sample/kubernetes-sample.ts';
 import type { MemberSample, MetricsSample, SampleError } from '../../model/sample/sample.ts';
 import { getRemainingMs, waitAtMost } from '../../system/deadline.ts';
 import { isReadable } from '../../system/regular-file.ts';
 import { isLoopback, stripBrackets } from '../../util/address.ts';
-import type { EtcdNode } from '../kubernetes/etcd-nodes.ts';
-import type { Tunnel } from '../kubernetes/tunnel.ts';
-import type { Tunnels, TunnelsOptions } from '../kubernetes/tunnels.ts';
-import { collectMemberHosts } from '../transport/member-addresses.ts';
 
 /** Adds the metrics of members for which a Kubernetes port-forward is the only source, or the freshest. */
 export type TunnelMetrics = {
@@ -44,7 +44,7 @@ export const tunnelOpening: SampleError = {
 };
 
 const importTunnels = async (options: TunnelsOptions): Promise<Tunnels> =>
-  (await import('../kubernetes/tunnels.ts')).createTunnels(options);
+  (await import('../../etcd/kubernetes/tunnels.ts')).createTunnels(options);
 
 /** The first poll that needs a tunnel waits up to `openWaitMs` for it. The others never wait for one to open. */
 export function createTunnelMetrics(options: TunnelsOptions, openWaitMs: number, load = importTunnels): TunnelMetrics {

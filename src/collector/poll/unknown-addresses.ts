@@ -1,3 +1,9 @@
+import type { Scraper } from '../../etcd/metrics/scrape.ts';
+import { toEndpointKey } from '../../etcd/transport/endpoint.ts';
+import { retryOnReset } from '../../etcd/transport/etcd-error.ts';
+import type { EtcdClient } from '../../etcd/transport/grpc/etcd-client.ts';
+import { isDenied } from '../../etcd/transport/grpc/rpc-errors.ts';
+import { listExclusiveAddresses } from '../../etcd/transport/member-addresses.ts';
 import { timings } from '../../model/core/timings.ts';
 import { getAccess, getQuorumSize, hasNoData, hasResponded, isLearner, seesLeader } from '../../model/sample/access.ts';
 import { advertisesLoopback } from '../../model/sample/client-urls.ts';
@@ -11,12 +17,6 @@ import {
 import type { ErrorKind, MemberSample, SampleError } from '../../model/sample/sample.ts';
 import { waitAtMost } from '../../system/deadline.ts';
 import { dropUnlistedIds } from '../../util/collections.ts';
-import type { Scraper } from '../metrics/scrape.ts';
-import { toEndpointKey } from '../transport/endpoint.ts';
-import { retryOnReset } from '../transport/etcd-error.ts';
-import type { EtcdClient } from '../transport/grpc/etcd-client.ts';
-import { isDenied } from '../transport/grpc/rpc-errors.ts';
-import { listExclusiveAddresses } from '../transport/member-addresses.ts';
 import { listDefaultMetricsUrls } from './metrics-urls.ts';
 
 type Clients = {

@@ -1,7 +1,7 @@
+import { type Connection, getExtraDialMs } from '../../etcd/transport/connection.ts';
 import { createMonitor } from '../../model/monitor.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
 import type { ClusterView } from '../../model/view/view.ts';
-import { type Connection, getExtraDialMs } from '../transport/connection.ts';
 import { createPoller, defaultMinDeadlineMs } from './poller.ts';
 
 type WatchOptions = {

@@ -1,4 +1,5 @@
 import * as z from 'zod';
+import { internPageShape } from '../../etcd/metrics/parse-metrics.ts';
 import type { MetricSet, PageShape } from '../../model/sample/metric-set.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
 import type { InputFile } from '../../system/input/input-files.ts';
@@ -7,7 +8,6 @@ import { memoizeOnce } from '../../util/collections.ts';
 import { plural } from '../../util/format.ts';
 import { tryParseJson } from '../../util/json.ts';
 import { dayMs } from '../../util/time.ts';
-import { internPageShape } from '../metrics/parse-metrics.ts';
 import {
   damagedLineAdvice,
   jsonArrayAdvice,

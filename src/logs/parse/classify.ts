@@ -1,4 +1,4 @@
-import { serverMessage } from '../../inspect/model/about-etcd.ts';
+import { serverMessage } from '../patterns/about-etcd.ts';
 import { isStackOrUsage, loggedCrashRank, standaloneCrashRank } from './crash.ts';
 import type { ParsedLogLine } from './formats.ts';
 import { copyString, type LineMeta } from './line-meta.ts';

@@ -1,9 +1,9 @@
 import { basename } from 'node:path';
-import { decisiveMessage, etcdMessage, etcdName, isAboutEtcd, reportsFailure } from '../../inspect/model/about-etcd.ts';
-import { isParsedOutput } from '../../inspect/saved/detect.ts';
 import { redactLogText } from '../../text/redact-log.ts';
 import { maxTextLength, shorten } from '../../text/shorten.ts';
+import { decisiveMessage, etcdMessage, etcdName, isAboutEtcd, reportsFailure } from '../patterns/about-etcd.ts';
 import { type ClientProgram, clientPrograms, clientReady, rancherStart, unknownClient } from './client-programs.ts';
+import { isParsedOutput } from './detect-output.ts';
 import { parseLevel } from './formats.ts';
 import { parseLeadingObject, parseStringLiteral } from './json-text.ts';
 import { copyString } from './line-meta.ts';

@@ -1,4 +1,4 @@
-import { decisiveMessage, reportsFailure } from '../../inspect/model/about-etcd.ts';
+import { decisiveMessage, reportsFailure } from '../patterns/about-etcd.ts';
 import { kernelDenialPattern, kernelDiskPattern, kernelPatterns } from '../patterns/host.ts';
 import { parseClientLine } from './client-lines.ts';
 import type { HostLine, OtherEntry } from './log-entry.ts';

@@ -1,4 +1,4 @@
-import { ownServerName } from '../../collector/transport/server-name.ts';
+import { ownServerName } from '../../etcd/transport/server-name.ts';
 import { lockKeyName } from '../../model/maintenance/lock.ts';
 import { createLineClassifier } from './classify.ts';
 import { copyString } from './line-meta.ts';

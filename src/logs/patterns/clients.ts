@@ -1,13 +1,7 @@
-import {
-  decisiveMessage,
-  perfFailure,
-  reportsFailure,
-  serverMessage,
-  stalledLearner,
-} from '../../inspect/model/about-etcd.ts';
 import { etcdErrors, joinRegexes, memberRefusal } from '../../model/core/etcd-errors.ts';
 import { findClientProgram } from '../parse/client-programs.ts';
 import type { LogLine } from '../parse/log-entry.ts';
+import { decisiveMessage, perfFailure, reportsFailure, serverMessage, stalledLearner } from './about-etcd.ts';
 import { findRejectionPattern } from './fallbacks.ts';
 import { clientExits, clientFailures, type LogKind, type LogPattern, peerLoss } from './log-pattern.ts';
 import { logPatterns } from './server.ts';

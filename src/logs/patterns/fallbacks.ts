@@ -1,4 +1,3 @@
-import { reportsFailure } from '../../inspect/model/about-etcd.ts';
 import type { LogAdviceId } from '../../model/commands/log-advice.ts';
 import {
   etcdErrors,
@@ -9,6 +8,7 @@ import {
 } from '../../model/core/etcd-errors.ts';
 import { mapValues } from '../../util/collections.ts';
 import type { LogLine } from '../parse/log-entry.ts';
+import { reportsFailure } from './about-etcd.ts';
 import { clientFailures, type LogKind, type LogPattern } from './log-pattern.ts';
 
 /** Classes of fatal errors that have no pattern. The first match wins, and its first capture group is the subject. */

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
-import type { EtcdLocation } from '../../collector/discovery/etcd-location.ts';
-import { globHostFiles, openHost } from '../../collector/discovery/host-files.ts';
-import { canSeeJournal, canSeePath, explainInvisible } from '../../collector/discovery/visibility.ts';
-import { listFolder } from '../../inspect/list-folder.ts';
-import { tryStatPath } from '../../inspect/walk.ts';
+import type { EtcdLocation } from '../../etcd/discovery/etcd-location.ts';
+import { globHostFiles, openHost } from '../../etcd/discovery/host-files.ts';
+import { canSeeJournal, canSeePath, explainInvisible } from '../../etcd/discovery/visibility.ts';
+import { listFolder } from '../../etcd/files/list-folder.ts';
+import { tryStatPath } from '../../etcd/files/walk.ts';
 import type { ServerLogLocation } from '../../model/commands/distribution-profile.ts';
 import { getDistributionProfile } from '../../model/commands/distributions.ts';
 import { deferredFs } from '../../system/guarded-fs/deferred-fs.ts';

@@ -1,5 +1,5 @@
-import type { EtcdLocation } from '../../collector/discovery/etcd-location.ts';
-import { globHostFiles, openHost } from '../../collector/discovery/host-files.ts';
+import type { EtcdLocation } from '../../etcd/discovery/etcd-location.ts';
+import { globHostFiles, openHost } from '../../etcd/discovery/host-files.ts';
 import type { ServerLogLocation } from '../../model/commands/distribution-profile.ts';
 import { toDisposable } from '../../system/disposable.ts';
 import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
@@ -98,7 +98,7 @@ async function followJournal(
   windowMs: number,
   maxLines: number,
 ): Promise<LogFollower | undefined> {
-  const { hasJournal, readJournalPart } = await import('../../collector/host/read-journal.ts');
+  const { hasJournal, readJournalPart } = await import('../../etcd/host/read-journal.ts');
   if (!(await hasJournal(etcd.root, etcd.visibility))) return undefined;
   let readUntil = 0;
 

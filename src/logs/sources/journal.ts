@@ -1,5 +1,5 @@
-import type { EtcdLocation } from '../../collector/discovery/etcd-location.ts';
-import { hasJournal, readJournal, toJournalFilter } from '../../collector/host/read-journal.ts';
+import type { EtcdLocation } from '../../etcd/discovery/etcd-location.ts';
+import { hasJournal, readJournal, toJournalFilter } from '../../etcd/host/read-journal.ts';
 import type { LogSource } from './log-source.ts';
 
 /** Keeps the read to a few seconds, even if other programs log to the same journal. */

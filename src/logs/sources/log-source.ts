@@ -1,5 +1,4 @@
 import { basename } from 'node:path';
-import { bundleReports } from '../../inspect/model/bundle-layout.ts';
 import { prefixStep, type Step } from '../../model/core/step.ts';
 import { getErrnoCode } from '../../system/errno.ts';
 import { createInputCollection } from '../../system/garbage-collection.ts';
@@ -25,6 +24,7 @@ import { isProbeEntry, type LogEntryHandler, parseLogTime, type ServerLogEntry }
 import { isNamedAfterEtcd } from '../parse/programs.ts';
 import { readLogEntries } from '../parse/read-entries.ts';
 import type { LogOrigin } from '../parse/resolve-time.ts';
+import { bundleReports } from './bundle-layout.ts';
 
 /** A file, pipe or journal. */
 export type LogSource = {

@@ -1,5 +1,5 @@
-import type { EtcdLocation } from '../../collector/discovery/etcd-location.ts';
-import { readJournalPart } from '../../collector/host/read-journal.ts';
+import type { EtcdLocation } from '../../etcd/discovery/etcd-location.ts';
+import { readJournalPart } from '../../etcd/host/read-journal.ts';
 import type { LogPast } from '../../model/sample/past-sample.ts';
 import { toDisposable } from '../../system/disposable.ts';
 import { getErrnoCode } from '../../system/errno.ts';

@@ -36,7 +36,7 @@ export type DistributionProfile = {
   readonly snapshot?: ((target: CommandTarget) => CommandStep) | undefined;
   /** The systemd unit that runs only etcd. */
   readonly unit?: string | undefined;
-  /** Selects the steps in `recovery/model/procedures`, or refers to a guide. By default, etcd's own tools are used. */
+  /** Selects the steps in `tools/recovery/model/procedures`, or refers to a guide. The default is etcd's own tools. */
   readonly recovery?:
     | 'kubeadm'
     | 'rke2'

@@ -34,7 +34,7 @@ export type LoadSize = (typeof loadSizes)[number];
 export const objectEncodings = ['protobuf', 'json', 'cbor'] as const;
 export type ObjectEncoding = (typeof objectEncodings)[number];
 
-/** The metadata of a diagnostic. The implementation is in src/diagnostics. */
+/** The metadata of a diagnostic. The implementation is in src/tools/diagnostics. */
 export type DiagnosticEntry = {
   readonly id: string;
   readonly title: string;

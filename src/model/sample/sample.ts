@@ -338,7 +338,7 @@ export type StartFlags = {
   readonly hasExperimental?: boolean | undefined;
 };
 
-/** Which etcd is local, and whether it has restarted, as decided by `collector/host/local-runs.ts`. */
+/** Which etcd is local, and whether it has restarted, as decided by `etcd/host/local-runs.ts`. */
 export type LocalEtcd = {
   /** The polled member that runs here, or that this host is configured to be. */
   readonly memberId?: string | undefined;

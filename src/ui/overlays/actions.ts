@@ -1,7 +1,7 @@
-import { screenActions } from '../../actions/model/actions.ts';
-import { hasStepLines, type StepOutcome } from '../../actions/model/outcome.ts';
-import { type ActionPlan, isPlan, type NoPlan } from '../../actions/model/plan.ts';
-import { describePlanStep } from '../../actions/model/steps.ts';
+import { screenActions } from '../../model/actions/actions.ts';
+import { hasStepLines, type StepOutcome } from '../../model/actions/outcome.ts';
+import { type ActionPlan, isPlan, type NoPlan } from '../../model/actions/plan.ts';
+import { describePlanStep } from '../../model/actions/steps.ts';
 import type { ConsentPrompt } from '../../model/core/consent.ts';
 import { shortenNamesInResult } from '../../model/view/short-names.ts';
 import { fitText } from '../../text/width.ts';

@@ -1,4 +1,4 @@
-import type { ActionEvent } from '../../actions/model/outcome.ts';
+import type { ActionEvent } from '../../model/actions/outcome.ts';
 import type { ConsentPrompt } from '../../model/core/consent.ts';
 import type { DiagnosticEvent } from '../../model/core/diagnostic.ts';
 import type { ActionId } from '../../model/core/option-values.ts';

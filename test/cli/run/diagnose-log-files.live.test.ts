@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
 import { resolveProgramCommand, runProgram } from '../../../lab/program/program.ts';
-import { makeLogLine, makeSlowFsyncLine, makeTempDirectory } from '../../diagnostics/log-files.ts';
+import { makeLogLine, makeSlowFsyncLine, makeTempDirectory } from '../../tools/diagnostics/log-files.ts';
 
 const unreachableFlags = ['--endpoints', 'http://127.0.0.1:1', '--window', '0.5'];
 const fixtures = fileURLToPath(new URL('../../fixtures/files', import.meta.url));

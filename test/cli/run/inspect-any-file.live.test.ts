@@ -6,10 +6,10 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import { afterAll, describe, expect, test } from 'vitest';
 import { createArchive } from '../../../lab/files/file-formats.ts';
 import { runProgram } from '../../../lab/program/program.ts';
-import { encodeBolt } from '../../collector/etcd-files/write-bolt.ts';
-import { defaultBuckets, makeKeyBucket } from '../../inspect/buckets.ts';
-import { makeDataDirectory } from '../../inspect/data-directory.ts';
-import { inspect } from '../../inspect/inspect-paths.ts';
+import { encodeBolt } from '../../etcd/files/write-bolt.ts';
+import { defaultBuckets, makeKeyBucket } from '../../tools/inspect/buckets.ts';
+import { makeDataDirectory } from '../../tools/inspect/data-directory.ts';
+import { inspect } from '../../tools/inspect/inspect-paths.ts';
 
 const fixtures = join(import.meta.dirname, '../../fixtures');
 const read = (name: string) => readFileSync(join(fixtures, name));

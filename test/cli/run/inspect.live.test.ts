@@ -8,9 +8,9 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { compressWith } from '../../../lab/files/file-formats.ts';
 import { runProgram } from '../../../lab/program/program.ts';
 import { measureWidth } from '../../../src/text/width.ts';
-import { encodeBolt } from '../../collector/etcd-files/write-bolt.ts';
-import { defaultBuckets, makeKeyBucket } from '../../inspect/buckets.ts';
-import { makeDataDirectory, makePutEntries } from '../../inspect/data-directory.ts';
+import { encodeBolt } from '../../etcd/files/write-bolt.ts';
+import { defaultBuckets, makeKeyBucket } from '../../tools/inspect/buckets.ts';
+import { makeDataDirectory, makePutEntries } from '../../tools/inspect/data-directory.ts';
 import { runAsNobody } from '../as-nobody.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'etcdoc-inspect-'));

@@ -11,12 +11,12 @@ import type { LabCluster } from '../../../lab/cluster/lab-cluster.ts';
 import type { LabMember } from '../../../lab/cluster/member.ts';
 import { runProgram } from '../../../lab/program/program.ts';
 import { resolveEtcdBinary } from '../../../lab/servers/binaries.ts';
-import { createMemberClients } from '../../../src/collector/transport/member-clients.ts';
-import { listClusterKeys } from '../../../src/diagnostics/key-list/list-keys.ts';
-import type { KeyList } from '../../../src/inspect/model/key-list.ts';
+import { createMemberClients } from '../../../src/etcd/transport/member-clients.ts';
 import { createStatusFeed } from '../../../src/loop/feed.ts';
 import { sampleFeed } from '../../../src/loop/measure.ts';
 import { toDisposable } from '../../../src/system/disposable.ts';
+import { listClusterKeys } from '../../../src/tools/diagnostics/key-list/list-keys.ts';
+import type { KeyList } from '../../../src/tools/inspect/model/key-list.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-keys-'));
 const snapshot = join(directory, 'snapshot.db');

@@ -6,7 +6,7 @@ import { encodeProtobufObject } from '../../../lab/clients/kubernetes-object.ts'
 import { encodeMessage, type Field } from '../../../lab/clients/protobuf.ts';
 import { encodeBytesField } from '../../../lab/files/protobuf-fields.ts';
 import { runProgram } from '../../../lab/program/program.ts';
-import { makeDataDirectory, makePutEntries } from '../../inspect/data-directory.ts';
+import { makeDataDirectory, makePutEntries } from '../../tools/inspect/data-directory.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'etcdoc-lists-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));

@@ -3,15 +3,15 @@ import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { makeMember } from '../../../lab/samples/samples.ts';
 import { createAutoDiagnostics } from '../../../src/collector/background/auto-diagnostics.ts';
-import { trackLocalEtcd } from '../../../src/collector/host/local-runs.ts';
-import type { FetchKeys } from '../../../src/collector/keyspace/find-groups.ts';
-import { sampleKeyspace } from '../../../src/collector/keyspace/sample-keyspace.ts';
-import type { LocalConnection } from '../../../src/collector/wal/local-connection.ts';
+import { trackLocalEtcd } from '../../../src/etcd/host/local-runs.ts';
+import type { FetchKeys } from '../../../src/etcd/keyspace/find-groups.ts';
+import { sampleKeyspace } from '../../../src/etcd/keyspace/sample-keyspace.ts';
+import type { LocalConnection } from '../../../src/etcd/wal/local-connection.ts';
 import type { ClusterSample, MemberSample } from '../../../src/model/sample/sample.ts';
-import { makeTempDirectory } from '../../diagnostics/log-files.ts';
-import { makeDataDirectory } from '../../inspect/data-directory.ts';
 import { makeView } from '../../model/causes/views.ts';
 import { toStepTexts } from '../../model/steps.ts';
+import { makeTempDirectory } from '../../tools/diagnostics/log-files.ts';
+import { makeDataDirectory } from '../../tools/inspect/data-directory.ts';
 
 const makeLine = (secondsAgo: number, level: string, msg: string, fields = {}) =>
   `${JSON.stringify({ level, ts: new Date(Date.now() - secondsAgo * 1000), caller: 'etcdmain/etcd.go:1', msg, ...fields })}\n`;

@@ -5,7 +5,7 @@ import { buildLogRows } from '../../../src/logs/assess.ts';
 import { readLogEvidence } from '../../../src/logs/evidence.ts';
 import { findOngoingLoop } from '../../../src/model/history/episodes/crash-loop.ts';
 import { runToEnd } from '../../../src/system/progress.ts';
-import { diagnoseLogs, makeTempDirectory } from '../../diagnostics/log-files.ts';
+import { diagnoseLogs, makeTempDirectory } from '../../tools/diagnostics/log-files.ts';
 import {
   createPodHost,
   makePodLine,
@@ -13,7 +13,7 @@ import {
   makeStoppedMember,
   podDirectory,
   procOfOldBoot,
-} from '../../diagnostics/pod-host.ts';
+} from '../../tools/diagnostics/pod-host.ts';
 
 const makeStartLines = (at: number) =>
   makePodLine(at, 'info', 'starting an etcd server') + makePodLine(at, 'info', 'ready to serve client requests');

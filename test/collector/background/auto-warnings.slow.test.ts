@@ -2,14 +2,14 @@ import { appendFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { openLogFollower } from '../../../src/logs/sources/follow-log.ts';
-import { makeTempDirectory } from '../../diagnostics/log-files.ts';
+import { makeTempDirectory } from '../../tools/diagnostics/log-files.ts';
 import {
   createPodHost,
   makePodLine,
   makeRunningMember,
   makeStoppedMember,
   podDirectory,
-} from '../../diagnostics/pod-host.ts';
+} from '../../tools/diagnostics/pod-host.ts';
 
 const makeRejection = (error: string) =>
   ['rejected connection on client endpoint', { 'remote-addr': '127.0.0.1:5000', error }] as const;

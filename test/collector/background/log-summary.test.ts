@@ -4,7 +4,7 @@ import { describe, expect, test } from 'vitest';
 import { listForms } from '../../../src/model/core/message.ts';
 import { describeLog } from '../../../src/model/summary/log-notice.ts';
 import { formatCheckReport } from '../../../src/report/check-text.ts';
-import { createPodHost, makePodLine, makeRunningMember, podDirectory } from '../../diagnostics/pod-host.ts';
+import { createPodHost, makePodLine, makeRunningMember, podDirectory } from '../../tools/diagnostics/pod-host.ts';
 import { renderPlainScreen } from '../../ui/render.ts';
 
 const stall = (secondsAgo: number) => makePodLine(secondsAgo, 'warn', 'slow fdatasync', { took: '6s' });

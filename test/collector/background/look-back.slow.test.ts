@@ -9,11 +9,11 @@ import { encodeMessage } from '../../../lab/clients/protobuf.ts';
 import { encodeWal, type WalRecordSpec } from '../../../lab/files/write-wal.ts';
 import { parseLogEvents, readLogPast } from '../../../src/collector/background/read-log-past.ts';
 import { readWalPast } from '../../../src/collector/background/read-wal-past.ts';
-import { ownServerName } from '../../../src/collector/transport/server-name.ts';
+import { ownServerName } from '../../../src/etcd/transport/server-name.ts';
 import { derivePast } from '../../../src/model/history/past/past.ts';
 import { sumBy } from '../../../src/util/math.ts';
-import { diagnoseLogs, makeTempDirectory } from '../../diagnostics/log-files.ts';
 import { simulateSamples } from '../../model/causes/views.ts';
+import { diagnoseLogs, makeTempDirectory } from '../../tools/diagnostics/log-files.ts';
 
 const signal = new AbortController().signal;
 

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { makeHostSample, makePage, sampleCluster, toMemberId } from '../../../lab/samples/samples.ts';
 import { watchDiskHog } from '../../../src/collector/background/watch-disk-hog.ts';
-import type { DiskWriter } from '../../../src/collector/host/disk-writers.ts';
-import { pickDiskHog } from '../../../src/collector/host/find-disk-hog.ts';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { openRecorder } from '../../../src/collector/recording/recorder.ts';
+import type { DiskWriter } from '../../../src/etcd/host/disk-writers.ts';
+import { pickDiskHog } from '../../../src/etcd/host/find-disk-hog.ts';
 import { type MemberPlans, makeSlowPage, makeView, simulateSamples } from '../../model/causes/views.ts';
 
 const mib = 2 ** 20;

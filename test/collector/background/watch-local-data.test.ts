@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { findEmptyStart } from '../../../src/collector/background/watch-local-data.ts';
-import { makeTempDirectory } from '../../diagnostics/log-files.ts';
-import { makePodLine, podDirectory } from '../../diagnostics/pod-host.ts';
+import { makeTempDirectory } from '../../tools/diagnostics/log-files.ts';
+import { makePodLine, podDirectory } from '../../tools/diagnostics/pod-host.ts';
 
 const served = (secondsAgo: number) => makePodLine(secondsAgo, 'info', 'ready to serve client requests');
 const started = (message: string, fields = {}) => makePodLine(0, 'info', message, fields) + served(-1);

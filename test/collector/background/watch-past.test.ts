@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { sampleCluster } from '../../../lab/samples/samples.ts';
 import { watchPast } from '../../../src/collector/background/watch-past.ts';
-import type { LocalConnection } from '../../../src/collector/wal/local-connection.ts';
+import type { LocalConnection } from '../../../src/etcd/wal/local-connection.ts';
 
 test('a read that times out stays pending, and is tried three times', async () => {
   const watcher = watchPast(async () => [], {} as LocalConnection);

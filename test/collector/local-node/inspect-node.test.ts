@@ -2,7 +2,7 @@ import { chmodSync, rmSync, writeFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import { makeSample } from '../../../lab/samples/samples.ts';
 import { listIgnoredPeers, trackFileChanges } from '../../../src/collector/local-node/inspect-node.ts';
-import { makeTempDirectory } from '../../diagnostics/log-files.ts';
+import { makeTempDirectory } from '../../tools/diagnostics/log-files.ts';
 
 test.each<[string, (path: string) => void]>([
   ['written', (path) => writeFileSync(path, 'b')],

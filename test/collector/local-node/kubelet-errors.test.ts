@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { openHost } from '../../../src/collector/discovery/host-files.ts';
 import { findPodError, readPodError } from '../../../src/collector/local-node/kubelet-errors.ts';
-import { makeTempDirectory } from '../../diagnostics/log-files.ts';
+import { openHost } from '../../../src/etcd/discovery/host-files.ts';
+import { makeTempDirectory } from '../../tools/diagnostics/log-files.ts';
 
 const log = (text: string, clock = '12:00:00') => `E0105 ${clock}.000000     812 pod_workers.go:1301] ${text}`;
 const pod = 'pod="kube-system/etcd-cp-3"';

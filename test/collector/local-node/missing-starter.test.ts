@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { openHost } from '../../../src/collector/discovery/host-files.ts';
-import { readNextStart } from '../../../src/collector/discovery/next-start.ts';
-import type { Visibility } from '../../../src/collector/discovery/visibility.ts';
 import { findMissingStarter } from '../../../src/collector/local-node/missing-starter.ts';
 import type { ShownUnit } from '../../../src/collector/local-node/supervisor.ts';
-import { makeTempDirectory } from '../../diagnostics/log-files.ts';
+import { openHost } from '../../../src/etcd/discovery/host-files.ts';
+import { readNextStart } from '../../../src/etcd/discovery/next-start.ts';
+import type { Visibility } from '../../../src/etcd/discovery/visibility.ts';
+import { makeTempDirectory } from '../../tools/diagnostics/log-files.ts';
 
 type Files = Record<string, string>;
 

@@ -1,12 +1,12 @@
 import { statfsSync, utimesSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { type HostFiles, openHost } from '../../../src/collector/discovery/host-files.ts';
-import { readNextStart } from '../../../src/collector/discovery/next-start.ts';
-import type { Visibility } from '../../../src/collector/discovery/visibility.ts';
 import { findLaunchChanges } from '../../../src/collector/local-node/changed-files.ts';
 import { checkRoomForCopy } from '../../../src/collector/local-node/rancher-start.ts';
+import { type HostFiles, openHost } from '../../../src/etcd/discovery/host-files.ts';
+import { readNextStart } from '../../../src/etcd/discovery/next-start.ts';
+import type { Visibility } from '../../../src/etcd/discovery/visibility.ts';
 import { describeFault } from '../../../src/model/commands/fault-advice.ts';
-import { makeTempDirectory } from '../../diagnostics/log-files.ts';
+import { makeTempDirectory } from '../../tools/diagnostics/log-files.ts';
 
 const visibility: Visibility = { kind: 'host' };
 

@@ -1,10 +1,10 @@
 import { createHash } from 'node:crypto';
 import { expect, test } from 'vitest';
-import { openHost } from '../../../src/collector/discovery/host-files.ts';
-import { readNextStart } from '../../../src/collector/discovery/next-start.ts';
-import type { Visibility } from '../../../src/collector/discovery/visibility.ts';
 import { checkServerToken } from '../../../src/collector/local-node/server-token.ts';
-import { makeTempDirectory } from '../../diagnostics/log-files.ts';
+import { openHost } from '../../../src/etcd/discovery/host-files.ts';
+import { readNextStart } from '../../../src/etcd/discovery/next-start.ts';
+import type { Visibility } from '../../../src/etcd/discovery/visibility.ts';
+import { makeTempDirectory } from '../../tools/diagnostics/log-files.ts';
 
 const server = 'var/lib/rancher/k3s/server';
 const [config, unit, env] = ['etc/rancher/k3s/config.yaml', 'etc/systemd/system/k3s.service', 'etc/k3s.env'] as const;

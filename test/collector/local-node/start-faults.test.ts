@@ -2,14 +2,14 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { expect, test, vi } from 'vitest';
 import { createAuthority, issueClientCert, issueServerCert, type Pem } from '../../../lab/cluster/certificates.ts';
 import { makeMember } from '../../../lab/samples/samples.ts';
-import { type HostFiles, openHost } from '../../../src/collector/discovery/host-files.ts';
-import { readNextStart } from '../../../src/collector/discovery/next-start.ts';
 import { findLaunchChanges } from '../../../src/collector/local-node/changed-files.ts';
 import type { StartContext } from '../../../src/collector/local-node/start-context.ts';
 import { findStartFaults } from '../../../src/collector/local-node/start-faults.ts';
+import { type HostFiles, openHost } from '../../../src/etcd/discovery/host-files.ts';
+import { readNextStart } from '../../../src/etcd/discovery/next-start.ts';
 import type { DistributionId } from '../../../src/model/commands/distributions.ts';
 import { describeFault } from '../../../src/model/commands/fault-advice.ts';
-import { makeTempDirectory } from '../../diagnostics/log-files.ts';
+import { makeTempDirectory } from '../../tools/diagnostics/log-files.ts';
 
 const authority = await createAuthority();
 const names = { names: ['10.0.0.1'] };

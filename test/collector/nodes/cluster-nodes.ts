@@ -2,7 +2,7 @@ import { onTestFinished } from 'vitest';
 import type { LabCluster } from '../../../lab/cluster/lab-cluster.ts';
 import { eventually } from '../../../lab/wait.ts';
 import { createPoller, type PollerOptions } from '../../../src/collector/poll/poller.ts';
-import type { LocalConnection } from '../../../src/collector/wal/local-connection.ts';
+import type { LocalConnection } from '../../../src/etcd/wal/local-connection.ts';
 import type { MemberNode } from '../../../src/model/sample/kubernetes-sample.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { sampleDeadlineMs } from '../polling.ts';

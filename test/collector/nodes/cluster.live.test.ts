@@ -5,7 +5,7 @@ import { createFakeKubernetes, encodePod } from '../../../lab/clients/kubernetes
 import { toLabConnection } from '../../../lab/cluster/connection.ts';
 import { pickFollower, waitForLeader } from '../../../lab/cluster/leadership.ts';
 import { kill9 } from '../../../lab/inject/signals.ts';
-import { watchCluster } from '../../../src/actions/watch-cluster.ts';
+import { watchCluster } from '../../../src/tools/actions/watch-cluster.ts';
 import { setUpPolling } from '../polling.ts';
 import { createSampler, findSampledNode, waitUntilApplied } from './cluster-nodes.ts';
 

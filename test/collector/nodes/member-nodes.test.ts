@@ -1,9 +1,9 @@
 import { expect, test } from 'vitest';
 import { encodeNode, type NodeState } from '../../../lab/clients/kubernetes-nodes.ts';
-import { parseKeyScope } from '../../../src/collector/etcd-files/keys.ts';
 import { createMemberNodes } from '../../../src/collector/nodes/member-nodes.ts';
 import type { ReadValues } from '../../../src/collector/nodes/node-keys.ts';
-import { emptyWrites } from '../../../src/collector/wal/wal-sampler.ts';
+import { parseKeyScope } from '../../../src/etcd/files/keys.ts';
+import { emptyWrites } from '../../../src/etcd/wal/wal-sampler.ts';
 import type { MemberSample } from '../../../src/model/sample/sample.ts';
 
 /** A member's store at `revision`. `written` is the revision that last modified the node of member a. */

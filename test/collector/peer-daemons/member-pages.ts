@@ -1,8 +1,8 @@
-import { parseMetrics } from '../../../src/collector/metrics/parse-metrics.ts';
+import { parseMetrics } from '../../../src/etcd/metrics/parse-metrics.ts';
 import { collectedFamilies } from '../../../src/model/metrics/registry.ts';
 import { findPageMemberId } from '../../../src/model/sample/metric-set.ts';
 import type { ClusterSample, MemberSample } from '../../../src/model/sample/sample.ts';
-import { fixturePages } from '../metrics/fixture-pages.ts';
+import { fixturePages } from '../../etcd/metrics/fixture-pages.ts';
 
 export const clusterId = 'cdf818194e3a8c32';
 export const leaderMetricSet = parseMetrics(Buffer.from(fixturePages.get('3.5.30-leader') ?? ''), collectedFamilies);

@@ -9,8 +9,8 @@ import {
   makeExpiringOptions,
   writePem,
 } from '../../../lab/cluster/certificates.ts';
-import { apiServerRole } from '../../../src/collector/discovery/certificate-roles.ts';
 import { readCertificateExpiries, watchCertificates } from '../../../src/collector/poll/certificate-expiry.ts';
+import { apiServerRole } from '../../../src/etcd/discovery/certificate-roles.ts';
 
 const day = 86_400_000;
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-ends-'));

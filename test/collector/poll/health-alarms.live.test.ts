@@ -5,9 +5,9 @@ import type { LabMember } from '../../../lab/cluster/member.ts';
 import type { ClusterOptions } from '../../../lab/cluster/options.ts';
 import { kill9, restart } from '../../../lab/inject/signals.ts';
 import { filterTestable } from '../../../lab/servers/binaries.ts';
-import { createScraper } from '../../../src/collector/metrics/scrape.ts';
 import { createHealthAlarms } from '../../../src/collector/poll/health-alarms.ts';
-import { openTlsStore } from '../../../src/collector/transport/tls-store.ts';
+import { createScraper } from '../../../src/etcd/metrics/scrape.ts';
+import { openTlsStore } from '../../../src/etcd/transport/tls-store.ts';
 import { collectedFamilies } from '../../../src/model/metrics/registry.ts';
 import { listActiveAlarms } from '../../../src/model/sample/alarms.ts';
 

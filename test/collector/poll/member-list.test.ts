@@ -3,8 +3,8 @@ import { expect, test } from 'vitest';
 import { makeMember } from '../../../lab/samples/samples.ts';
 import { createKnownCluster } from '../../../src/collector/poll/known-cluster.ts';
 import { findCluster, refreshMemberList } from '../../../src/collector/poll/member-list.ts';
-import { EtcdError } from '../../../src/collector/transport/etcd-error.ts';
-import type { EtcdClient } from '../../../src/collector/transport/grpc/etcd-client.ts';
+import { EtcdError } from '../../../src/etcd/transport/etcd-error.ts';
+import type { EtcdClient } from '../../../src/etcd/transport/grpc/etcd-client.ts';
 
 /** The cluster that responds at an endpoint, and its delay in ms. */
 type FakeEndpoint = { readonly of: FakeCluster; readonly afterMs?: number };

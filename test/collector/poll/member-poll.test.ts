@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { makeMember } from '../../../lab/samples/samples.ts';
-import type { Scraper } from '../../../src/collector/metrics/scrape.ts';
 import { createMemberPoll } from '../../../src/collector/poll/member-poll.ts';
 import { createMetricsUrls } from '../../../src/collector/poll/metrics-urls.ts';
-import { EtcdError } from '../../../src/collector/transport/etcd-error.ts';
-import type { EtcdClient } from '../../../src/collector/transport/grpc/etcd-client.ts';
-import { LeaderlessError } from '../../../src/collector/transport/grpc/rpc-errors.ts';
+import type { Scraper } from '../../../src/etcd/metrics/scrape.ts';
+import { EtcdError } from '../../../src/etcd/transport/etcd-error.ts';
+import type { EtcdClient } from '../../../src/etcd/transport/grpc/etcd-client.ts';
+import { LeaderlessError } from '../../../src/etcd/transport/grpc/rpc-errors.ts';
 import { clusterId, leaderMetricSet, memberId } from '../peer-daemons/member-pages.ts';
 
 const workingMetricsUrl = 'http://127.0.0.1:2381/metrics';

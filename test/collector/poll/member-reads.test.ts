@@ -1,9 +1,9 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { type MemberPlan, makeSample, toMemberId } from '../../../lab/samples/samples.ts';
 import { createMemberReads } from '../../../src/collector/poll/member-reads.ts';
-import { EtcdError } from '../../../src/collector/transport/etcd-error.ts';
-import type { EtcdClient } from '../../../src/collector/transport/grpc/etcd-client.ts';
-import { encodeLock } from '../../../src/collector/transport/lock-key.ts';
+import { EtcdError } from '../../../src/etcd/transport/etcd-error.ts';
+import type { EtcdClient } from '../../../src/etcd/transport/grpc/etcd-client.ts';
+import { encodeLock } from '../../../src/etcd/transport/lock-key.ts';
 import type { ErrorCode } from '../../../src/model/sample/sample.ts';
 
 beforeEach(() => vi.useFakeTimers());

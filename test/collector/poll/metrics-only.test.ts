@@ -4,7 +4,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { findFreePort } from '../../../lab/cluster/ports.ts';
 import { listen } from '../../../lab/fakes/listen.ts';
 import { createPoller } from '../../../src/collector/poll/poller.ts';
-import type { Connection } from '../../../src/collector/transport/connection.ts';
+import type { Connection } from '../../../src/etcd/transport/connection.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { getDiagnosis } from '../../../src/model/summary/diagnosis.ts';

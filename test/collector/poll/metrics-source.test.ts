@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import type { Scraper } from '../../../src/collector/metrics/scrape.ts';
 import type { PeerMetrics } from '../../../src/collector/peer-daemons/peer-metrics.ts';
 import { createMetricsSource } from '../../../src/collector/poll/metrics-source.ts';
-import { EtcdError } from '../../../src/collector/transport/etcd-error.ts';
+import type { Scraper } from '../../../src/etcd/metrics/scrape.ts';
+import { EtcdError } from '../../../src/etcd/transport/etcd-error.ts';
 import { createShape } from '../../../src/model/sample/metric-set.ts';
 
 beforeEach(() => vi.useFakeTimers({ toFake: ['performance'] }));

@@ -5,9 +5,9 @@ import { type ListeningServer, listen } from '../../../lab/fakes/listen.ts';
 import { sampleCluster } from '../../../lab/samples/samples.ts';
 import { eventually } from '../../../lab/wait.ts';
 import { createPeerPorts } from '../../../src/collector/poll/peer-ports.ts';
-import { createClosedError } from '../../../src/collector/transport/connection-errors.ts';
-import { toSampleError } from '../../../src/collector/transport/etcd-error.ts';
-import { isEtcdPeerPort, probePeerPort } from '../../../src/collector/transport/port-probe.ts';
+import { createClosedError } from '../../../src/etcd/transport/connection-errors.ts';
+import { toSampleError } from '../../../src/etcd/transport/etcd-error.ts';
+import { isEtcdPeerPort, probePeerPort } from '../../../src/etcd/transport/port-probe.ts';
 import type { ClusterSample, MemberSample } from '../../../src/model/sample/sample.ts';
 
 const servers: ListeningServer[] = [];

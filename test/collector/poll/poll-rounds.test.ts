@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { createPollRounds } from '../../../src/collector/poll/member-polls.ts';
-import type { ListedMember } from '../../../src/collector/transport/grpc/etcd-client.ts';
+import type { ListedMember } from '../../../src/etcd/transport/grpc/etcd-client.ts';
 import type { MemberSample } from '../../../src/model/sample/sample.ts';
 
 const buildListedMember = (id: string): ListedMember => ({

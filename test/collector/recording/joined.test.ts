@@ -7,7 +7,7 @@ import { formatRecording } from '../../../src/collector/recording/recorder.ts';
 import { shiftSampleClock } from '../../../src/model/history/store/elapsed-time.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { hourMs } from '../../../src/util/time.ts';
-import { makeTempDirectory } from '../../diagnostics/log-files.ts';
+import { makeTempDirectory } from '../../tools/diagnostics/log-files.ts';
 
 const fixture = fileURLToPath(new URL('../../fixtures/recordings/healthy-3.ndjson.gz', import.meta.url));
 const samples = (await Array.fromAsync(readSamples(fixture))).slice(0, 12);

@@ -13,14 +13,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { parseMetrics } from '../../../src/collector/metrics/parse-metrics.ts';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { openRecorder, type RecorderOptions } from '../../../src/collector/recording/recorder.ts';
+import { parseMetrics } from '../../../src/etcd/metrics/parse-metrics.ts';
 import { collectedFamilies } from '../../../src/model/metrics/registry.ts';
 import { createShape } from '../../../src/model/sample/metric-set.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
+import { fixturePages } from '../../etcd/metrics/fixture-pages.ts';
 import { skipUnless } from '../../skips.ts';
-import { fixturePages } from '../metrics/fixture-pages.ts';
 
 let directory = '';
 let path = '';

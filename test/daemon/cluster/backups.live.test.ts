@@ -8,9 +8,9 @@ import { saveSnapshot } from '../../../lab/cluster/snapshots.ts';
 import { runProgram } from '../../../lab/program/program.ts';
 import { type RunningDaemon, startDaemon } from '../../../lab/program/start-daemon.ts';
 import { eventually } from '../../../lab/wait.ts';
-import { type FileVerdicts, scanBackups } from '../../../src/diagnostics/backup/scan-backups.ts';
-import { createBackupScanner } from '../../../src/diagnostics/backup/scan-process.ts';
-import { makeStoredRecord } from '../../diagnostics/backup/stored-records.ts';
+import { type FileVerdicts, scanBackups } from '../../../src/tools/diagnostics/backup/scan-backups.ts';
+import { createBackupScanner } from '../../../src/tools/diagnostics/backup/scan-process.ts';
+import { makeStoredRecord } from '../../tools/diagnostics/backup/stored-records.ts';
 import { listAlertOccasions, waitForSamples } from './daemons.ts';
 
 let cluster: LabCluster;

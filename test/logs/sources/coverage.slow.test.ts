@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { readFileSamples } from '../../../src/collector/recording/read-samples.ts';
 import { recordingFormat } from '../../../src/collector/recording/recording-format.ts';
-import { ownServerName } from '../../../src/collector/transport/server-name.ts';
+import { ownServerName } from '../../../src/etcd/transport/server-name.ts';
 import { readServerLog } from '../../../src/logs/read.ts';
 import { readLogSources } from '../../../src/logs/sources/log-source.ts';
 import { runToEnd } from '../../../src/system/progress.ts';
@@ -12,7 +12,7 @@ import {
   makeRoutineLine,
   makeTempDirectory,
   toLogTime,
-} from '../../diagnostics/log-files.ts';
+} from '../../tools/diagnostics/log-files.ts';
 
 const { signal } = new AbortController();
 const zeros = '\0'.repeat(4096);

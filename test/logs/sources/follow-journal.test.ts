@@ -2,7 +2,7 @@ import { chmodSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { openLogFollower } from '../../../src/logs/sources/follow-log.ts';
-import { makeTempDirectory } from '../../diagnostics/log-files.ts';
+import { makeTempDirectory } from '../../tools/diagnostics/log-files.ts';
 
 /** Under a host root, etcdoc runs journalctl through chroot, which this script replaces. */
 async function readJournal(script: string) {

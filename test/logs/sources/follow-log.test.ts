@@ -2,7 +2,7 @@ import { utimesSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { findNewestFile } from '../../../src/logs/sources/follow-log.ts';
-import { makeTempDirectory } from '../../diagnostics/log-files.ts';
+import { makeTempDirectory } from '../../tools/diagnostics/log-files.ts';
 
 test('finds the newest of many logs, wherever its name sorts', async () => {
   const names = Array.from({ length: 40 }, (_, restarts) => `etcd/${61 + restarts}.log`);

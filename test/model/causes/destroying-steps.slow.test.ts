@@ -20,12 +20,14 @@ const modules = [
   'model/maintenance/forced-start.ts',
   'model/maintenance/restart-risks.ts',
   'model/releases',
-  'inspect/model',
+  'model/stored',
+  'tools/inspect/model',
+  'tools/inspect/log-claims.ts',
   'model/metrics/registry',
   'model/commands',
   'logs',
   'collector/background',
-  'diagnostics',
+  'tools/diagnostics',
   'collector/local-node',
 ];
 

@@ -1,10 +1,10 @@
 import { globSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { diagnosticEntries } from '../../../src/diagnostics/diagnostics.ts';
 import { createCommands } from '../../../src/model/commands/commands.ts';
 import { type ConnectionSettings, insertExportsStep } from '../../../src/model/commands/etcdctl.ts';
 import { formatStep, type Step, toShortStep } from '../../../src/model/core/step.ts';
 import type { MemberView } from '../../../src/model/view/view.ts';
+import { diagnosticEntries } from '../../../src/tools/diagnostics/diagnostics.ts';
 import { toStepTexts } from '../steps.ts';
 
 const makeMember = (label: string, endpoint: string, more = {}) =>

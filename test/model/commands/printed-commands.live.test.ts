@@ -45,7 +45,7 @@ const expectedResults: readonly (readonly [words: string, ending: Partial<Proces
     '^etcdoc rescue member NAME --peer-url \\S+$',
     { code: 3, stdout: expect.stringContaining('All members are unreachable') },
   ],
-  // The cluster is healthy here. test/recovery follows these guides through real failures.
+  // The cluster is healthy here. test/tools/recovery follows these guides through real failures.
   ['rescue quorum', { code: 0, stdout: expect.stringContaining('The cluster has quorum') }],
   [
     'rescue member .*--peer-url',
@@ -55,7 +55,7 @@ const expectedResults: readonly (readonly [words: string, ending: Partial<Proces
   // This command is meant for a member's host. Here it has no connection flags, and the test's host root is empty.
   [
     '^etcdoc diagnose clients',
-    // The members of test/recovery can be listening on the default port at the same time.
+    // The members of test/tools/recovery can be listening on the default port at the same time.
     { code: 3, stdout: expect.stringMatching(/clients: (.* port 2379|\d+ connections? from )/) },
   ],
   ['^etcdoc check$', { code: 3, stdout: expect.stringMatching(/no\s+etcd/i) }],

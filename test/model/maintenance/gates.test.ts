@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { startTimeMs, toMemberId } from '../../../lab/samples/samples.ts';
-import { checkChange } from '../../../src/actions/model/preconditions.ts';
+import { checkChange } from '../../../src/model/actions/preconditions.ts';
 import { assessDrains } from '../../../src/model/maintenance/can-drain.ts';
 import { assessUpgrade } from '../../../src/model/maintenance/upgrade/gate.ts';
 import type { ClusterView, MemberView } from '../../../src/model/view/view.ts';

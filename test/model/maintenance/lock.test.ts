@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { makePage, makeWrites, startTimeMs, toMemberId } from '../../../lab/samples/samples.ts';
-import { decodeLock, encodeLock } from '../../../src/collector/transport/lock-key.ts';
+import { decodeLock, encodeLock } from '../../../src/etcd/transport/lock-key.ts';
 import { formatStep } from '../../../src/model/core/step.ts';
 import { assessDrains, summarizeSafeToStop } from '../../../src/model/maintenance/can-drain.ts';
 import { describeLock, isLockObsolete, toPreparedLock } from '../../../src/model/maintenance/lock.ts';

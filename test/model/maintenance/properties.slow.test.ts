@@ -1,7 +1,7 @@
 import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { isPlan } from '../../../src/actions/model/plan.ts';
-import { planMoveLeader } from '../../../src/actions/model/single-step.ts';
+import { isPlan } from '../../../src/model/actions/plan.ts';
+import { planMoveLeader } from '../../../src/model/actions/single-step.ts';
 import { checks } from '../../../src/model/checks/checks.ts';
 import type { CheckId } from '../../../src/model/core/check-id.ts';
 import { rulesOptions } from '../../../src/model/core/option-values.ts';

@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import { makePage, type Page, sampleCluster, toMemberId } from '../../../lab/samples/samples.ts';
-import { readFlags } from '../../../src/collector/discovery/command-line.ts';
-import { listRejectedValues } from '../../../src/inspect/upgrade/collect-evidence.ts';
+import { readFlags } from '../../../src/etcd/discovery/command-line.ts';
 import type { DistributionId } from '../../../src/model/commands/distributions.ts';
 import type { UpgradeEvidence, V2Leftovers } from '../../../src/model/maintenance/upgrade/context.ts';
 import { assessUpgrade } from '../../../src/model/maintenance/upgrade/gate.ts';
@@ -9,6 +8,7 @@ import { createMonitor } from '../../../src/model/monitor.ts';
 import { pickVersionedFlags } from '../../../src/model/releases/etcd-flags.ts';
 import type { SettingKind } from '../../../src/model/sample/next-start.ts';
 import type { StatusSample } from '../../../src/model/sample/sample.ts';
+import { listRejectedValues } from '../../../src/tools/inspect/upgrade/collect-evidence.ts';
 
 /** Member a is local. By default the cluster is healthy, has no v2 data, and all settings were read. */
 type Case = {

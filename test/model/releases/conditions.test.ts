@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
 import { type MemberPlan, makePage, sampleCluster } from '../../../lab/samples/samples.ts';
-import { parseMetrics } from '../../../src/collector/metrics/parse-metrics.ts';
+import { parseMetrics } from '../../../src/etcd/metrics/parse-metrics.ts';
 import { collectedFamilies } from '../../../src/model/metrics/registry.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import { type ClusterCondition, evaluateConditions } from '../../../src/model/releases/conditions.ts';
 import { sumSeries } from '../../../src/model/sample/series-index.ts';
-import { fixturePages } from '../../collector/metrics/fixture-pages.ts';
+import { fixturePages } from '../../etcd/metrics/fixture-pages.ts';
 
 const authRevision = 'etcd_debugging_auth_revision';
 const granted = 'etcd_debugging_lease_granted_total';

@@ -5,14 +5,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { type EtcdVersion, filterTestable, resolveEtcdBinary } from '../../../lab/servers/binaries.ts';
-import { resolveEtcdSettings } from '../../../src/collector/discovery/evaluate-settings.ts';
-import { openHost } from '../../../src/collector/discovery/host-files.ts';
 import type { StartContext } from '../../../src/collector/local-node/start-context.ts';
 import { findStartFaults } from '../../../src/collector/local-node/start-faults.ts';
-import { listRejectedValues } from '../../../src/inspect/upgrade/collect-evidence.ts';
+import { resolveEtcdSettings } from '../../../src/etcd/discovery/evaluate-settings.ts';
+import { openHost } from '../../../src/etcd/discovery/host-files.ts';
 import { knownFlags } from '../../../src/model/releases/setting-faults.ts';
 import { type SettingKind, toVariableName } from '../../../src/model/sample/next-start.ts';
-import { makeTempDirectory } from '../../diagnostics/log-files.ts';
+import { listRejectedValues } from '../../../src/tools/inspect/upgrade/collect-evidence.ts';
+import { makeTempDirectory } from '../../tools/diagnostics/log-files.ts';
 
 const anyPort = 'http://127.0.0.1:0';
 const base = `listen-client-urls=${anyPort} listen-peer-urls=${anyPort} advertise-client-urls=${anyPort} heartbeat-interval=5 election-timeout=25`;

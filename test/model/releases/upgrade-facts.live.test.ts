@@ -8,7 +8,7 @@ import { afterAll, expect, test } from 'vitest';
 import { startCluster } from '../../../lab/cluster/cluster.ts';
 import { makeMember, makeSample } from '../../../lab/samples/samples.ts';
 import { type EtcdVersion, filterTestable, resolveEtcdBinary } from '../../../lab/servers/binaries.ts';
-import { parseMetrics } from '../../../src/collector/metrics/parse-metrics.ts';
+import { parseMetrics } from '../../../src/etcd/metrics/parse-metrics.ts';
 import { collectedFamilies } from '../../../src/model/metrics/registry.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import { evaluateConditions } from '../../../src/model/releases/conditions.ts';

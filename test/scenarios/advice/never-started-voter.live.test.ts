@@ -6,7 +6,7 @@ import { launchMember } from '../../../lab/cluster/member.ts';
 import { addMember } from '../../../lab/cluster/membership.ts';
 import { startMachines } from '../../../lab/hosts/machines.ts';
 import { toStepTexts } from '../../model/steps.ts';
-import { createOperator } from '../../recovery/operator.ts';
+import { createOperator } from '../../tools/recovery/operator.ts';
 import { setUpLab } from '../lab.ts';
 import { startWatch } from '../watch.ts';
 import { waitForCause } from './member-advice.ts';

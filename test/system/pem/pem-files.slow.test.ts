@@ -8,7 +8,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { createAuthority, issueClientCert } from '../../../lab/cluster/certificates.ts';
 import { textEncoders } from '../../../lab/files/file-formats.ts';
 import { listUnreadableCertificates } from '../../../src/collector/poll/certificate-expiry.ts';
-import { openTlsStore, type TlsStore } from '../../../src/collector/transport/tls-store.ts';
+import { openTlsStore, type TlsStore } from '../../../src/etcd/transport/tls-store.ts';
 import { readCertificates, readKeyPair, readTrustedCas } from '../../../src/system/pem/pem-files.ts';
 import { measureCpuSeconds } from '../../cpu-time.ts';
 

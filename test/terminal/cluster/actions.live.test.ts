@@ -4,8 +4,8 @@ import { afterAll, beforeAll, expect, test } from 'vitest';
 import { startCluster } from '../../../lab/cluster/cluster.ts';
 import type { LabCluster } from '../../../lab/cluster/lab-cluster.ts';
 import { openProgram } from '../../../lab/terminal/program.ts';
-import { createClusterRunner } from '../../actions/cluster-runner.ts';
 import { runWithShortTimings } from '../../scenarios/with-short-timings.ts';
+import { createClusterRunner } from '../../tools/actions/cluster-runner.ts';
 
 runWithShortTimings();
 

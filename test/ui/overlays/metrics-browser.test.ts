@@ -2,12 +2,12 @@ import { describe, expect, test } from 'vitest';
 import { sampleCluster } from '../../../lab/samples/samples.ts';
 import { parseConfig } from '../../../src/cli/options/parse-config.ts';
 import { readThresholds } from '../../../src/cli/options/thresholds.ts';
-import { parseMetrics } from '../../../src/collector/metrics/parse-metrics.ts';
-import { parseDeclarations } from '../../../src/collector/metrics/scrape.ts';
+import { parseMetrics } from '../../../src/etcd/metrics/parse-metrics.ts';
+import { parseDeclarations } from '../../../src/etcd/metrics/scrape.ts';
 import { buildMetricPages, getFamilyQuery } from '../../../src/model/metrics/families.ts';
 import { collectedFamilies } from '../../../src/model/metrics/registry.ts';
 import { formatFamilyConfig } from '../../../src/ui/widgets/family-list.ts';
-import { fixturePages } from '../../collector/metrics/fixture-pages.ts';
+import { fixturePages } from '../../etcd/metrics/fixture-pages.ts';
 
 function buildPages(text: string, wanted?: ReadonlySet<string>) {
   const declared = parseDeclarations(Buffer.from(text));

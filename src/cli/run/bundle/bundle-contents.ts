@@ -1,4 +1,4 @@
-import { bundleFiles } from '../../../inspect/model/bundle-layout.ts';
+import { bundleFiles } from '../../../logs/sources/bundle-layout.ts';
 import { wrapParagraph } from '../../../report/text-layout.ts';
 import { clean, cleanLines, type PrintableText, redactUrls } from '../../../text/clean.ts';
 import { formatBytes } from '../../../util/format.ts';

@@ -2,7 +2,7 @@ import { hostname } from 'node:os';
 import { buffer } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
 import { pack } from 'tar-stream';
-import { bundleFiles } from '../../../inspect/model/bundle-layout.ts';
+import { bundleFiles } from '../../../logs/sources/bundle-layout.ts';
 import { createAtomicFile } from '../../../system/atomic-file.ts';
 import { awaitWithTimeout } from '../../../system/deadline.ts';
 import { describeWriteError, UsageError } from '../../../text/errors.ts';

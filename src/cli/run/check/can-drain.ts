@@ -1,5 +1,4 @@
-import { applyProbe, listRemainingMembers, probeWrites, type WriteProbe } from '../../../actions/write-probe.ts';
-import { createMemberClients } from '../../../collector/transport/member-clients.ts';
+import { createMemberClients } from '../../../etcd/transport/member-clients.ts';
 import type { SamplingExtension } from '../../../loop/measure.ts';
 import { timings } from '../../../model/core/timings.ts';
 import {
@@ -26,6 +25,7 @@ import { buildCheckReport, formatCheckJson, toGateJson } from '../../../report/c
 import { adjustExitCode, type ReportOptions } from '../../../report/report-options.ts';
 import { formatJson, redactUrls } from '../../../text/clean.ts';
 import { errorMessage, UsageError } from '../../../text/errors.ts';
+import { applyProbe, listRemainingMembers, probeWrites, type WriteProbe } from '../../../tools/actions/write-probe.ts';
 import { formatDuration, joinLabelsWithCommas } from '../../../util/format.ts';
 import { formatClock } from '../../../util/time.ts';
 import type { ConnectionPlan } from '../../options/connection-plan.ts';

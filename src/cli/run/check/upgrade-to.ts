@@ -1,7 +1,4 @@
-import type { LocalConnection } from '../../../collector/wal/local-connection.ts';
-import { type BackupData, backupDiagnostic } from '../../../diagnostics/backup/backup.ts';
-import { collectDiagnosticResult } from '../../../diagnostics/run.ts';
-import { collectUpgradeEvidence } from '../../../inspect/upgrade/collect-evidence.ts';
+import type { LocalConnection } from '../../../etcd/wal/local-connection.ts';
 import type { DiagnosticResult } from '../../../model/core/diagnostic.ts';
 import { assessUpgrade, resolveUpgradeTarget } from '../../../model/maintenance/upgrade/gate.ts';
 import type { ExitCode } from '../../../model/summary/verdict.ts';
@@ -12,6 +9,9 @@ import { adjustExitCode, type ReportOptions } from '../../../report/report-optio
 import { formatUpgradeAnswer, toUpgradeJson, type UpgradeBackup } from '../../../report/upgrade-report.ts';
 import { formatJson, redactUrls } from '../../../text/clean.ts';
 import { errorMessage } from '../../../text/errors.ts';
+import { type BackupData, backupDiagnostic } from '../../../tools/diagnostics/backup/backup.ts';
+import { collectDiagnosticResult } from '../../../tools/diagnostics/run.ts';
+import { collectUpgradeEvidence } from '../../../tools/inspect/upgrade/collect-evidence.ts';
 import type { ConnectionPlan } from '../../options/connection-plan.ts';
 import { createConnector } from '../../options/read-connection.ts';
 import { checkBackupsFlag } from '../../options/readable-files.ts';

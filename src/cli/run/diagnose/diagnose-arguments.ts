@@ -1,8 +1,8 @@
 import { existsSync } from 'node:fs';
 import type { Command } from 'commander';
-import { type DiagnosticRequest, diagnosticEntries } from '../../../diagnostics/diagnostics.ts';
 import { diagnosticArguments, diagnosticIds, isDiagnosticId } from '../../../model/core/diagnostic.ts';
 import { UsageError } from '../../../text/errors.ts';
+import { type DiagnosticRequest, diagnosticEntries } from '../../../tools/diagnostics/diagnostics.ts';
 import { findClosestMatch, quoteShellArg, suggestValue } from '../../../util/strings.ts';
 import { formatHelpCommand, pointToHelp } from '../../options/help-pointer.ts';
 

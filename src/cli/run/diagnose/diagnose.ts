@@ -1,10 +1,7 @@
 import { constants } from 'node:fs';
 import { resolve } from 'node:path';
-import { existsOnHost, globHostFiles, openHost } from '../../../collector/discovery/host-files.ts';
-import type { Connection } from '../../../collector/transport/connection.ts';
-import { concludeUnknown, type Diagnostic, toDiagnosticResult } from '../../../diagnostics/diagnostic.ts';
-import { type DiagnosticRequest, diagnosticEntries, resolveDiagnostic } from '../../../diagnostics/diagnostics.ts';
-import { type DiagnosticInput, type DiagnosticRun, prepareDiagnostic } from '../../../diagnostics/run.ts';
+import { existsOnHost, globHostFiles, openHost } from '../../../etcd/discovery/host-files.ts';
+import type { Connection } from '../../../etcd/transport/connection.ts';
 import type { LogStart } from '../../../logs/sources/log-selection.ts';
 import { createWindowFeed, maxResponseMs } from '../../../loop/feed.ts';
 import { type SamplingExtension, sampleFeed } from '../../../loop/measure.ts';
@@ -27,6 +24,13 @@ import { InputError } from '../../../system/input/input-error.ts';
 import { cleanLines } from '../../../text/clean.ts';
 import { errorMessage, UsageError } from '../../../text/errors.ts';
 import { redactSecrets } from '../../../text/secrets.ts';
+import { concludeUnknown, type Diagnostic, toDiagnosticResult } from '../../../tools/diagnostics/diagnostic.ts';
+import {
+  type DiagnosticRequest,
+  diagnosticEntries,
+  resolveDiagnostic,
+} from '../../../tools/diagnostics/diagnostics.ts';
+import { type DiagnosticInput, type DiagnosticRun, prepareDiagnostic } from '../../../tools/diagnostics/run.ts';
 import { createConnector, readConnection } from '../../options/read-connection.ts';
 import { checkBackupsFlag, checkReadable } from '../../options/readable-files.ts';
 import type { ConnectionFlags } from '../../options/shared-flags.ts';

@@ -1,13 +1,13 @@
 import * as z from 'zod';
 import { readSamples } from '../../../collector/recording/read-samples.ts';
 import { NotRecordingError } from '../../../collector/recording/recording-files.ts';
-import { type KeyspaceBaseline, parseKeyspaceBaseline } from '../../../diagnostics/keyspace/baseline.ts';
 import { type OnRecordingProgress, readRecording } from '../../../loop/read-recording.ts';
 import { createMonitor } from '../../../model/monitor.ts';
 import type { ClusterSample } from '../../../model/sample/sample.ts';
 import { readInputBytes } from '../../../system/input/input-files.ts';
 import { decodeText } from '../../../system/input/text.ts';
 import { errorMessage, UsageError } from '../../../text/errors.ts';
+import { type KeyspaceBaseline, parseKeyspaceBaseline } from '../../../tools/diagnostics/keyspace/baseline.ts';
 import { dropLightestEntries } from '../../../util/collections.ts';
 
 const maxResources = 4000;

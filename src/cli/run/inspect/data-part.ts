@@ -1,16 +1,16 @@
-import { compareFiles, type FileComparison } from '../../../inspect/model/compare.ts';
-import type { ClusterClaim } from '../../../inspect/model/contradictions.ts';
-import { getReadableParts } from '../../../inspect/model/inspection.ts';
-import type { PartVerdict } from '../../../inspect/model/verdict.ts';
-import type { ReportPart } from '../../../inspect/report/combined-report.ts';
+import { levelRank } from '../../../model/core/severity.ts';
+import { compareFiles, type FileComparison } from '../../../tools/inspect/model/compare.ts';
+import type { ClusterClaim } from '../../../tools/inspect/model/contradictions.ts';
+import { getReadableParts } from '../../../tools/inspect/model/inspection.ts';
+import type { PartVerdict } from '../../../tools/inspect/model/verdict.ts';
+import type { ReportPart } from '../../../tools/inspect/report/combined-report.ts';
 import {
   fileLevelLabels,
   formatFileComparison,
   formatFileDetails,
   formatInspectReport,
   type InspectedFile,
-} from '../../../inspect/report/inspect-report.ts';
-import { levelRank } from '../../../model/core/severity.ts';
+} from '../../../tools/inspect/report/inspect-report.ts';
 
 export type DataPart = ReportPart & { readonly comparison?: FileComparison | undefined };
 

@@ -1,12 +1,12 @@
 import { statSync } from 'node:fs';
-import { decideFilesVerdict } from '../../../inspect/model/verdict.ts';
-import { formatCombinedJson, formatCombinedReport } from '../../../inspect/report/combined-report.ts';
-import { isSnapDirectory, suggestNearbyPaths } from '../../../inspect/suggest-paths.ts';
 import type { ColorChoice } from '../../../model/core/option-values.ts';
 import { colorizeReport } from '../../../report/colorize.ts';
 import { getErrnoCode } from '../../../system/errno.ts';
 import { standardInput } from '../../../system/input/open-file.ts';
 import { UsageError } from '../../../text/errors.ts';
+import { decideFilesVerdict } from '../../../tools/inspect/model/verdict.ts';
+import { formatCombinedJson, formatCombinedReport } from '../../../tools/inspect/report/combined-report.ts';
+import { isSnapDirectory, suggestNearbyPaths } from '../../../tools/inspect/suggest-paths.ts';
 import { print } from '../../process/standard-output.ts';
 import { shouldUseColor } from '../color.ts';
 import { openProgress } from '../progress.ts';

@@ -1,10 +1,6 @@
-import { type HostInput, toDiagnosticResult } from '../../../diagnostics/diagnostic.ts';
-import { alarmsNotChecked, concludeLogs } from '../../../diagnostics/logs.ts';
-import { etcdMessage } from '../../../inspect/model/about-etcd.ts';
-import type { ReportPart } from '../../../inspect/report/combined-report.ts';
-import { listLogClaims } from '../../../logs/claims.ts';
 import { type LogEvidence, readLogEvidence } from '../../../logs/evidence.ts';
 import type { LineStats } from '../../../logs/line-stats.ts';
+import { etcdMessage } from '../../../logs/patterns/about-etcd.ts';
 import { type LogKind, slowRequests } from '../../../logs/patterns/log-pattern.ts';
 import type { TextWatcher } from '../../../logs/sources/log-source.ts';
 import { isBreached, type Level } from '../../../model/core/severity.ts';
@@ -12,6 +8,10 @@ import type { KnownLatency } from '../../../model/summary/usual-lines.ts';
 import { formatDiagnosticDetails } from '../../../report/diagnostic-report.ts';
 import type { InputFile } from '../../../system/input/input-files.ts';
 import { runToEnd } from '../../../system/progress.ts';
+import { type HostInput, toDiagnosticResult } from '../../../tools/diagnostics/diagnostic.ts';
+import { alarmsNotChecked, concludeLogs } from '../../../tools/diagnostics/logs.ts';
+import { listLogClaims } from '../../../tools/inspect/log-claims.ts';
+import type { ReportPart } from '../../../tools/inspect/report/combined-report.ts';
 
 export type LogReader = {
   /** Resolves when the file has been read, or rejected as another kind of file. */

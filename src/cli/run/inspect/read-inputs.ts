@@ -1,18 +1,18 @@
 import { statSync } from 'node:fs';
 import { basename } from 'node:path';
-import { hasBoltPages } from '../../../collector/etcd-files/bolt/meta.ts';
-import { isWalFile } from '../../../collector/etcd-files/wal-file.ts';
-import { inspectPath } from '../../../inspect/inspect.ts';
-import { listFolder } from '../../../inspect/list-folder.ts';
-import { listUnverifiedData } from '../../../inspect/model/archive.ts';
-import type { Inspection } from '../../../inspect/model/inspection.ts';
-import type { OnProgress } from '../../../inspect/progress.ts';
-import { addEmptyFile, isConfigFile } from '../../../inspect/saved/collect.ts';
+import { hasBoltPages } from '../../../etcd/files/bolt/meta.ts';
+import { isConfigFile, listFolder } from '../../../etcd/files/list-folder.ts';
+import { isWalFile } from '../../../etcd/files/wal-file.ts';
 import type { OnRecordingProgress } from '../../../loop/read-recording.ts';
 import { describeFileError } from '../../../system/input/input-error.ts';
 import { getInputName, type InputFile } from '../../../system/input/input-files.ts';
 import { standardInput } from '../../../system/input/open-file.ts';
 import { UsageError } from '../../../text/errors.ts';
+import { inspectPath } from '../../../tools/inspect/inspect.ts';
+import { listUnverifiedData } from '../../../tools/inspect/model/archive.ts';
+import type { Inspection } from '../../../tools/inspect/model/inspection.ts';
+import type { OnProgress } from '../../../tools/inspect/progress.ts';
+import { addEmptyFile } from '../../../tools/inspect/saved/collect.ts';
 import { createTextReaders, type TextReaders } from './text-readers.ts';
 
 /** A file or directory that was opened as etcd data. */

@@ -1,5 +1,4 @@
 import { readFileSamples } from '../../../collector/recording/read-samples.ts';
-import type { ReportPart } from '../../../inspect/report/combined-report.ts';
 import { type OnRecordingProgress, readRecording } from '../../../loop/read-recording.ts';
 import type { Level } from '../../../model/core/severity.ts';
 import { createMonitor, screenOptions } from '../../../model/monitor.ts';
@@ -16,6 +15,7 @@ import { wrapStep } from '../../../report/text-layout.ts';
 import type { InputFile } from '../../../system/input/input-files.ts';
 import { standardInput } from '../../../system/input/open-file.ts';
 import { errorMessage } from '../../../text/errors.ts';
+import type { ReportPart } from '../../../tools/inspect/report/combined-report.ts';
 import { quoteShellArg } from '../../../util/strings.ts';
 import { formatDayTime } from '../../../util/time.ts';
 import { readIgnoredReasons } from '../../options/read-settings.ts';

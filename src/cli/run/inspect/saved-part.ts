@@ -1,8 +1,8 @@
-import { isMinorFinding } from '../../../inspect/model/saved/findings.ts';
-import type { ReportPart } from '../../../inspect/report/combined-report.ts';
-import { formatSavedDetails, toSavedJson } from '../../../inspect/report/saved-report.ts';
-import { assessSavedOutput } from '../../../inspect/saved/assess.ts';
-import type { BundleScan } from '../../../inspect/saved/collect.ts';
+import { isMinorFinding } from '../../../tools/inspect/model/saved/findings.ts';
+import type { ReportPart } from '../../../tools/inspect/report/combined-report.ts';
+import { formatSavedDetails, toSavedJson } from '../../../tools/inspect/report/saved-report.ts';
+import { assessSavedOutput } from '../../../tools/inspect/saved/assess.ts';
+import type { BundleScan } from '../../../tools/inspect/saved/collect.ts';
 
 export type SavedPart = ReportPart & {
   /** The files that it is based on. */

@@ -1,13 +1,7 @@
 import { basename } from 'node:path';
-import { bundleFiles, bundleReports } from '../../../inspect/model/bundle-layout.ts';
-import {
-  addEmptyFile,
-  type BundleScan,
-  collectSavedOutput,
-  createBundleScan,
-  isConfigFile,
-} from '../../../inspect/saved/collect.ts';
+import { isConfigFile } from '../../../etcd/files/list-folder.ts';
 import type { LogEvidence } from '../../../logs/evidence.ts';
+import { bundleFiles, bundleReports } from '../../../logs/sources/bundle-layout.ts';
 import type { OnRecordingProgress } from '../../../loop/read-recording.ts';
 import { formatStep } from '../../../model/core/step.ts';
 import { createFileKindError } from '../../../system/input/file-kinds.ts';
@@ -15,6 +9,12 @@ import { createFailingStream, describeFileError } from '../../../system/input/in
 import type { InputFile } from '../../../system/input/input-files.ts';
 import { decodeText, isText } from '../../../system/input/text.ts';
 import { shorten } from '../../../text/shorten.ts';
+import {
+  addEmptyFile,
+  type BundleScan,
+  collectSavedOutput,
+  createBundleScan,
+} from '../../../tools/inspect/saved/collect.ts';
 import type { LogReader } from './log-part.ts';
 import type { RecordingPart } from './recording-part.ts';
 import type { SavedJsonReport } from './report-part.ts';

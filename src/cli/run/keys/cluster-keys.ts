@@ -1,10 +1,10 @@
-import { createMemberClients } from '../../../collector/transport/member-clients.ts';
-import { listClusterKeys } from '../../../diagnostics/key-list/list-keys.ts';
-import type { KeyList } from '../../../inspect/model/key-list.ts';
+import { createMemberClients } from '../../../etcd/transport/member-clients.ts';
 import { createStatusFeed } from '../../../loop/feed.ts';
 import { sampleFeed } from '../../../loop/measure.ts';
 import { explainNoMember } from '../../../model/view/members/members.ts';
 import { toDisposable } from '../../../system/disposable.ts';
+import { listClusterKeys } from '../../../tools/diagnostics/key-list/list-keys.ts';
+import type { KeyList } from '../../../tools/inspect/model/key-list.ts';
 import { createConnector, readConnection } from '../../options/read-connection.ts';
 import type { ConnectionFlags } from '../../options/shared-flags.ts';
 

@@ -1,7 +1,7 @@
-import { encodeDocument } from '../../../diagnostics/object/encode-document.ts';
-import { readObjectInput } from '../../../diagnostics/object/source.ts';
 import type { ObjectEncoding } from '../../../model/core/diagnostic.ts';
 import { errorMessage, UsageError } from '../../../text/errors.ts';
+import { encodeDocument } from '../../../tools/diagnostics/object/encode-document.ts';
+import { readObjectInput } from '../../../tools/diagnostics/object/source.ts';
 import { checkReadable } from '../../options/readable-files.ts';
 import { runUntilSignal } from '../../process/signals.ts';
 import { printError, writeData } from '../../process/standard-output.ts';

@@ -1,20 +1,20 @@
-import { escapeKey, expandKeyPrefixes, unescapeKey } from '../../../collector/etcd-files/keys.ts';
-import { isDecodedBucket } from '../../../inspect/keys/bucket-details.ts';
-import type { KeyListQuery } from '../../../inspect/keys/key-table.ts';
-import { listBucketEntries, listBuckets, listKeysInFile } from '../../../inspect/keys/list-keys.ts';
-import { openDatabase } from '../../../inspect/keys/open-database.ts';
-import type { BucketEntry, BucketSummary, KeyList, ListedKey } from '../../../inspect/model/key-list.ts';
-import {
-  createJsonListFormat,
-  createTextListFormat,
-  keyListColumns,
-  type ListFormat,
-} from '../../../inspect/report/list-formats.ts';
+import { escapeKey, expandKeyPrefixes, unescapeKey } from '../../../etcd/files/keys.ts';
 import type { KeyOrder } from '../../../model/core/option-values.ts';
 import { wrapParagraph } from '../../../report/text-layout.ts';
 import { clean, type PrintableText } from '../../../text/clean.ts';
 import { errorMessage, UsageError } from '../../../text/errors.ts';
 import { redactSecrets } from '../../../text/secrets.ts';
+import { isDecodedBucket } from '../../../tools/inspect/keys/bucket-details.ts';
+import type { KeyListQuery } from '../../../tools/inspect/keys/key-table.ts';
+import { listBucketEntries, listBuckets, listKeysInFile } from '../../../tools/inspect/keys/list-keys.ts';
+import { openDatabase } from '../../../tools/inspect/keys/open-database.ts';
+import type { BucketEntry, BucketSummary, KeyList, ListedKey } from '../../../tools/inspect/model/key-list.ts';
+import {
+  createJsonListFormat,
+  createTextListFormat,
+  keyListColumns,
+  type ListFormat,
+} from '../../../tools/inspect/report/list-formats.ts';
 import { formatInteger, joinNames } from '../../../util/format.ts';
 import { quoteShellArg } from '../../../util/strings.ts';
 import { resolveDatabaseFlag } from '../../options/database-flag.ts';

@@ -7,7 +7,7 @@ export async function findLocalWalPath(): Promise<string> {
   const { plan } = await readConnectionPlan({}, { isEtcdOptional: true, needsOnlyMetrics: true });
   const known = plan.walDir ?? plan.dataDir;
   if (known !== undefined) return known;
-  const { findLocalEtcd } = await import('../../../collector/discovery/local-etcd.ts');
+  const { findLocalEtcd } = await import('../../../etcd/discovery/local-etcd.ts');
   const { endpoints, hostRoot, dialTimeoutMs: timeoutMs } = plan;
   const { found } = await findLocalEtcd({ endpoints, hostRoot, timeoutMs });
   const path = found.length === 1 ? (found[0]?.walDir ?? found[0]?.dataDir) : undefined;

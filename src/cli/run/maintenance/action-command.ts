@@ -1,12 +1,17 @@
-import type { ActionOptions } from '../../../actions/action-context.ts';
-import { checkMemberHealth } from '../../../actions/member-queries.ts';
+import type { Connection } from '../../../etcd/transport/connection.ts';
 import {
   type ActionEvent,
   type ActionResult,
   hasStepLines,
   type MemberStates,
-} from '../../../actions/model/outcome.ts';
-import type { ActionPlan, NoPlan } from '../../../actions/model/plan.ts';
+} from '../../../model/actions/outcome.ts';
+import type { ActionPlan, NoPlan } from '../../../model/actions/plan.ts';
+import type { ActionId } from '../../../model/core/option-values.ts';
+import { shortenNamesInResult } from '../../../model/view/short-names.ts';
+import type { ClusterView } from '../../../model/view/view.ts';
+import { cleanLines, type PrintableText } from '../../../text/clean.ts';
+import type { ActionOptions } from '../../../tools/actions/action-context.ts';
+import { checkMemberHealth } from '../../../tools/actions/member-queries.ts';
 import {
   type ActionStatus,
   formatActionJson,
@@ -19,13 +24,8 @@ import {
   formatRunLine,
   formatStepOutcome,
   formatWaitingLine,
-} from '../../../actions/report/action-report.ts';
-import { type MakePlan, prepareAction } from '../../../actions/run-action.ts';
-import type { Connection } from '../../../collector/transport/connection.ts';
-import type { ActionId } from '../../../model/core/option-values.ts';
-import { shortenNamesInResult } from '../../../model/view/short-names.ts';
-import type { ClusterView } from '../../../model/view/view.ts';
-import { cleanLines, type PrintableText } from '../../../text/clean.ts';
+} from '../../../tools/actions/report/action-report.ts';
+import { type MakePlan, prepareAction } from '../../../tools/actions/run-action.ts';
 import { asBoolean } from '../../options/parsers.ts';
 import type { ActionFlags } from '../../options/shared-flags.ts';
 import { canPrompt, createTerminalPrompt, isAttended } from '../../process/prompt.ts';

@@ -1,9 +1,9 @@
-import { identifyMembers } from '../../../actions/member-queries.ts';
-import { planDefragmentation } from '../../../actions/model/defrag.ts';
-import { type DefragRule, parseDefragRule } from '../../../actions/model/defrag-rule.ts';
-import { explainEarlyStop } from '../../../actions/model/outcome.ts';
-import { type Connection, getExtraDialMs } from '../../../collector/transport/connection.ts';
+import { type Connection, getExtraDialMs } from '../../../etcd/transport/connection.ts';
+import { planDefragmentation } from '../../../model/actions/defrag.ts';
+import { type DefragRule, parseDefragRule } from '../../../model/actions/defrag-rule.ts';
+import { explainEarlyStop } from '../../../model/actions/outcome.ts';
 import { UsageError } from '../../../text/errors.ts';
+import { identifyMembers } from '../../../tools/actions/member-queries.ts';
 import {
   type DefragFlags,
   type DefragSettings,

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { findEmptyStart } from '../../../collector/background/watch-local-data.ts';
-import type { LocalConnection } from '../../../collector/wal/local-connection.ts';
+import type { LocalConnection } from '../../../etcd/wal/local-connection.ts';
 import { createWindowFeed } from '../../../loop/feed.ts';
 import { sampleFeed } from '../../../loop/measure.ts';
 import { isPresent } from '../../../model/core/step.ts';
@@ -9,29 +9,34 @@ import { seesLeader } from '../../../model/sample/access.ts';
 import { awaitsWitness } from '../../../model/view/members/member-state.ts';
 import { isVoter } from '../../../model/view/quorum.ts';
 import type { ClusterView } from '../../../model/view/view.ts';
-import { type DataFile, findOwnRecord, listNamedMembers } from '../../../recovery/model/data-file.ts';
-import { isRebuilt, listFormerMembers, type ProbedMember, type RescueFiles } from '../../../recovery/model/evidence.ts';
-import { planUndo } from '../../../recovery/model/go-back.ts';
-import type { RescueGuide } from '../../../recovery/model/guide.ts';
-import { checkCluster, explainNoMemberList } from '../../../recovery/model/member-safety.ts';
-import { findMemberSubjects, type MemberSubject } from '../../../recovery/model/member-subject.ts';
-import { planMemberRescue } from '../../../recovery/model/rescue-member.ts';
-import { planQuorumRescue } from '../../../recovery/model/rescue-quorum.ts';
-import { isMemberRunning, sharesPeerUrl } from '../../../recovery/model/shared-steps.ts';
-import { sh } from '../../../recovery/model/steps/shell.ts';
+import { raceAbort } from '../../../system/deadline.ts';
+import { UsageError } from '../../../text/errors.ts';
+import { type DataFile, findOwnRecord, listNamedMembers } from '../../../tools/recovery/model/data-file.ts';
+import {
+  isRebuilt,
+  listFormerMembers,
+  type ProbedMember,
+  type RescueFiles,
+} from '../../../tools/recovery/model/evidence.ts';
+import { planUndo } from '../../../tools/recovery/model/go-back.ts';
+import type { RescueGuide } from '../../../tools/recovery/model/guide.ts';
+import { checkCluster, explainNoMemberList } from '../../../tools/recovery/model/member-safety.ts';
+import { findMemberSubjects, type MemberSubject } from '../../../tools/recovery/model/member-subject.ts';
+import { planMemberRescue } from '../../../tools/recovery/model/rescue-member.ts';
+import { planQuorumRescue } from '../../../tools/recovery/model/rescue-quorum.ts';
+import { isMemberRunning, sharesPeerUrl } from '../../../tools/recovery/model/shared-steps.ts';
+import { sh } from '../../../tools/recovery/model/steps/shell.ts';
 import {
   compareCopies,
   compareMemberHashes,
   probeMembers,
   probeOccupant,
   searchBackups,
-} from '../../../recovery/observe.ts';
-import { createDataFileReader, readRescueFiles, readWorkFiles } from '../../../recovery/read-files.ts';
-import { type LocalMember, readLocalMember } from '../../../recovery/read-host.ts';
-import { readHostPrograms } from '../../../recovery/read-programs.ts';
-import { formatGuideJson, formatGuideText, guideExitCodes } from '../../../recovery/report/rescue-guide.ts';
-import { raceAbort } from '../../../system/deadline.ts';
-import { UsageError } from '../../../text/errors.ts';
+} from '../../../tools/recovery/observe.ts';
+import { createDataFileReader, readRescueFiles, readWorkFiles } from '../../../tools/recovery/read-files.ts';
+import { type LocalMember, readLocalMember } from '../../../tools/recovery/read-host.ts';
+import { readHostPrograms } from '../../../tools/recovery/read-programs.ts';
+import { formatGuideJson, formatGuideText, guideExitCodes } from '../../../tools/recovery/report/rescue-guide.ts';
 import { joinLabelsWithCommas } from '../../../util/format.ts';
 import type { ConnectionPlan } from '../../options/connection-plan.ts';
 import { createConnector, readConnection } from '../../options/read-connection.ts';

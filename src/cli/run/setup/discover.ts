@@ -1,13 +1,13 @@
 import { join } from 'node:path';
-import type { Candidate, DiscoveryOutcome } from '../../../collector/discovery/candidate.ts';
+import { listUnreadableCertificates, readCertificateExpiries } from '../../../collector/poll/certificate-expiry.ts';
+import type { Candidate, DiscoveryOutcome } from '../../../etcd/discovery/candidate.ts';
 import {
   type Discovery,
   discover,
   explainFailedDiscovery,
   formatFallbackWarning,
-} from '../../../collector/discovery/discover.ts';
-import { canSeePath, canSeeProcesses, detectVisibility } from '../../../collector/discovery/visibility.ts';
-import { listUnreadableCertificates, readCertificateExpiries } from '../../../collector/poll/certificate-expiry.ts';
+} from '../../../etcd/discovery/discover.ts';
+import { canSeePath, canSeeProcesses, detectVisibility } from '../../../etcd/discovery/visibility.ts';
 import { listKubeconfigs } from '../../../model/commands/distributions.ts';
 import type { ExitCode } from '../../../model/summary/verdict.ts';
 import { wrapParagraph } from '../../../report/text-layout.ts';

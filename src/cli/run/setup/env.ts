@@ -1,6 +1,6 @@
 import { readFile } from 'node:fs/promises';
-import type { Connection } from '../../../collector/transport/connection.ts';
-import { createPasswordRule } from '../../../collector/transport/grpc/credentials.ts';
+import type { Connection } from '../../../etcd/transport/connection.ts';
+import { createPasswordRule } from '../../../etcd/transport/grpc/credentials.ts';
 import { createStatusFeed, maxResponseMs } from '../../../loop/feed.ts';
 import { sampleFeed } from '../../../loop/measure.ts';
 import { listEtcdctlEndpoints } from '../../../model/commands/endpoint.ts';

@@ -1,10 +1,10 @@
-import { screenActions } from '../../../actions/model/actions.ts';
-import type { ActionEvent } from '../../../actions/model/outcome.ts';
-import { changesCluster } from '../../../actions/model/steps.ts';
-import { type MakePlan, prepareAction } from '../../../actions/run-action.ts';
-import type { Connection } from '../../../collector/transport/connection.ts';
+import type { Connection } from '../../../etcd/transport/connection.ts';
+import { screenActions } from '../../../model/actions/actions.ts';
+import type { ActionEvent } from '../../../model/actions/outcome.ts';
+import { changesCluster } from '../../../model/actions/steps.ts';
 import type { AskUser } from '../../../model/core/consent.ts';
 import type { ActionId, IgnorableReason } from '../../../model/core/option-values.ts';
+import { type MakePlan, prepareAction } from '../../../tools/actions/run-action.ts';
 
 type ScreenAction = {
   readonly id: ActionId;

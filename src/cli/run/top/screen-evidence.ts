@@ -1,14 +1,14 @@
-import type { Connection } from '../../../collector/transport/connection.ts';
-import type { LogViewContext } from '../../../diagnostics/log-view/log-view.ts';
+import type { Connection } from '../../../etcd/transport/connection.ts';
 import type { Session } from '../../../loop/session.ts';
 import type { Monitor } from '../../../model/monitor.ts';
 import type { ReaderSource } from '../../../model/view/readers.ts';
 import type { ServerLogPage } from '../../../model/view/server-log.ts';
 import { errorMessage } from '../../../text/errors.ts';
+import type { LogViewContext } from '../../../tools/diagnostics/log-view/log-view.ts';
 import type { Host } from '../../../ui/host.ts';
 import { waitForSample } from './screen-metrics.ts';
 
-type LogView = typeof import('../../../diagnostics/log-view/log-view.ts');
+type LogView = typeof import('../../../tools/diagnostics/log-view/log-view.ts');
 
 const emptyPage: ServerLogPage = { status: 'reading', lines: 0, messages: [], notes: [] };
 
@@ -47,7 +47,10 @@ export function createScreenEvidence(
       while (monitor.newest < 0 && !signal.aborted) await waitForSample(session, signal);
       const sample = monitor.sampleAt(monitor.newest);
       if (connect === undefined || sample === undefined) return;
-      const [view, connection] = await Promise.all([import('../../../diagnostics/log-view/log-view.ts'), connect()]);
+      const [view, connection] = await Promise.all([
+        import('../../../tools/diagnostics/log-view/log-view.ts'),
+        connect(),
+      ]);
       for await (const value of open(view, { connection, sample, signal })) if (!signal.aborted) onValue(value);
     };
     run().catch((error: unknown) => signal.aborted || onValue(toFailure(errorMessage(error))));

@@ -1,13 +1,13 @@
-import type { ActionEvent } from '../../../actions/model/outcome.ts';
-import type { Connection } from '../../../collector/transport/connection.ts';
-import { diagnostics } from '../../../diagnostics/diagnostics.ts';
+import type { Connection } from '../../../etcd/transport/connection.ts';
 import type { Session } from '../../../loop/session.ts';
+import type { ActionEvent } from '../../../model/actions/outcome.ts';
 import type { AskUser } from '../../../model/core/consent.ts';
 import type { DiagnosticEvent, DiagnosticResult } from '../../../model/core/diagnostic.ts';
 import type { ClusterSample } from '../../../model/sample/sample.ts';
 import { writePrivateFile } from '../../../system/guarded-fs/write-queue.ts';
 import { cleanLines } from '../../../text/clean.ts';
 import { errorMessage } from '../../../text/errors.ts';
+import { diagnostics } from '../../../tools/diagnostics/diagnostics.ts';
 import type { Host } from '../../../ui/host.ts';
 import { copyToClipboard } from '../../process/clipboard.ts';
 import { buildOutputPath, shortenPath, writeNewFile } from '../../process/output-file.ts';
@@ -155,8 +155,8 @@ async function* runDiagnosticById(id: string, options: RunOptions): AsyncGenerat
   const diagnostic = diagnostics.find((entry) => entry.id === id);
   if (diagnostic === undefined || connect === undefined) throw new Error(`there is no diagnostic ${id} here`);
   const [{ prepareDiagnostic }, { parseKeyspaceBaseline }, connection] = await Promise.all([
-    import('../../../diagnostics/run.ts'),
-    import('../../../diagnostics/keyspace/baseline.ts'),
+    import('../../../tools/diagnostics/run.ts'),
+    import('../../../tools/diagnostics/keyspace/baseline.ts'),
     connect(),
   ]);
   const baseline = id === 'keyspace' ? parseKeyspaceBaseline(firstResults.get(id)?.data) : undefined;

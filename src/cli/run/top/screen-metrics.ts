@@ -1,4 +1,4 @@
-import type { Connection } from '../../../collector/transport/connection.ts';
+import type { Connection } from '../../../etcd/transport/connection.ts';
 import type { Session } from '../../../loop/session.ts';
 import type { Moment } from '../../../model/history/moment.ts';
 import { buildMetricPages, familyWindowSeconds, type MetricPages } from '../../../model/metrics/families.ts';

@@ -1,10 +1,10 @@
+import { internPageShape } from '../../../etcd/metrics/parse-metrics.ts';
 import { createWitnessTracker } from '../../../model/history/witness-tracker.ts';
 import { advertisesLoopback, areAllOnLoopback, isLoopbackUrl } from '../../../model/sample/client-urls.ts';
 import type { PageShape } from '../../../model/sample/metric-set.ts';
 import { peerBytesFamilies } from '../../../model/sample/peer-link-state.ts';
 import type { MemberSample } from '../../../model/sample/sample.ts';
 import { getNested, isRecord } from '../../../util/json.ts';
-import { internPageShape } from '../../metrics/parse-metrics.ts';
 import { fromRecordedSample, sampleSchema } from '../recording-format.ts';
 import { listObjects, type StoredObject } from './stored-json.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { makeHostSample, makePage } from '../../../../lab/samples/samples.ts';
-import { describeUnloggedReads } from '../../../../src/diagnostics/cluster-notes.ts';
 import { getDiagnosis } from '../../../../src/model/summary/diagnosis.ts';
+import { describeUnloggedReads } from '../../../../src/tools/diagnostics/cluster-notes.ts';
 import { toGrpcSeries } from '../cases/counters.ts';
 import {
   expectOnlyCause,

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { type MemberPlan, makeMember, makePage, startTimeMs, toMemberId } from '../../../../lab/samples/samples.ts';
-import { addConfiguredMember } from '../../../../src/collector/host/configured-member.ts';
+import { addConfiguredMember } from '../../../../src/etcd/host/configured-member.ts';
 import { formatStep } from '../../../../src/model/core/step.ts';
 import type { PeerPortSample } from '../../../../src/model/sample/peer-port-sample.ts';
 import type { ClusterSample } from '../../../../src/model/sample/sample.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { toMemberId } from '../../../../lab/samples/samples.ts';
-import { planRescue } from '../../../../src/actions/model/rescue.ts';
+import { planRescue } from '../../../../src/model/actions/rescue.ts';
 import { formatStep } from '../../../../src/model/core/step.ts';
 import type { PortState } from '../../../../src/model/sample/peer-port-sample.ts';
 import { makeView, simulateSamples } from '../views.ts';

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { watchSamples } from '../../../../lab/samples/watch-recording.ts';
-import { planRescue } from '../../../../src/actions/model/rescue.ts';
 import { readSamples } from '../../../../src/collector/recording/read-samples.ts';
+import { planRescue } from '../../../../src/model/actions/rescue.ts';
 import { formatStep } from '../../../../src/model/core/step.ts';
 import { getDiagnosis } from '../../../../src/model/summary/diagnosis.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import { makePage } from '../../../../lab/samples/samples.ts';
 import { failureCounters } from '../../../../src/model/metrics/failure-counters.ts';
-import { fixturePages } from '../../../collector/metrics/fixture-pages.ts';
+import { fixturePages } from '../../../etcd/metrics/fixture-pages.ts';
 import { withFailedSnapshots, withPage } from '../../causes/cases/counters.ts';
 import { findFinding, simulateView } from '../../causes/views.ts';
 

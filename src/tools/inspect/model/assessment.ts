@@ -1,0 +1,33 @@
+import { type Level, type Severity, sortBySeverity } from '../../../model/core/severity.ts';
+import type { Step } from '../../../model/core/step.ts';
+
+export type FileNote = {
+  readonly severity: Severity;
+  readonly text: string;
+  readonly steps?: readonly Step[] | undefined;
+};
+
+/** The notes are sorted worst first. */
+export type FileAssessment = {
+  readonly level: Level;
+  readonly headline: string;
+  readonly notes: readonly FileNote[];
+  /** Advice for the headline itself. */
+  readonly steps?: readonly Step[] | undefined;
+};
+
+export type FileRule<Files> = (files: Files) => FileNote | false | undefined;
+
+export const applyFileRules = <Files>(rules: readonly FileRule<Files>[], files: Files): FileNote[] =>
+  sortBySeverity(rules.flatMap((rule) => rule(files) || []));
+
+/** Replaces the steps of a critical note. */
+export const withRecoverySteps =
+  (steps: readonly Step[]) =>
+  (note: FileNote): FileNote =>
+    note.severity === 'critical' ? { ...note, steps } : note;
+
+/** The notes must be sorted worst first. */
+export function getNotesLevel([worst]: readonly FileNote[]): 'ok' | 'warning' | 'critical' {
+  return worst === undefined || worst.severity === 'info' ? 'ok' : worst.severity;
+}

@@ -1,0 +1,19 @@
+import type { DiagnosticResult } from '../../../src/model/core/diagnostic.ts';
+import type { Diagnostic } from '../../../src/tools/diagnostics/diagnostic.ts';
+import { type DiagnosticInput, prepareDiagnostic } from '../../../src/tools/diagnostics/run.ts';
+
+/** Runs a diagnostic as the program does, and confirms its prompt. Returns the prompt's text and the result. */
+export async function runWithConsent(
+  diagnostic: Diagnostic,
+  input: DiagnosticInput,
+  signal = new AbortController().signal,
+): Promise<{ readonly question: string | undefined; readonly result: DiagnosticResult | undefined }> {
+  let question: string | undefined;
+  const run = await prepareDiagnostic(diagnostic, input, async ({ text }) => {
+    question = text;
+    return true;
+  });
+  let result: DiagnosticResult | undefined;
+  for await (const event of run?.(signal) ?? []) if (event.kind === 'result') result = event.result;
+  return { question, result };
+}
