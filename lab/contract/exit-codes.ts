@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { runProgram } from '../program/program.ts';
 import type { Contract } from './contract.ts';
 
-const replay = (name: string, folder = 'fixtures/recordings') => [
+const replay = (name: string, folder = 'fixtures/recordings/basics') => [
   '--replay',
   join(import.meta.dirname, '../../test', folder, `${name}.ndjson.gz`),
 ];
@@ -54,7 +54,7 @@ const commands: Readonly<Record<string, readonly string[]>> = {
   'report, no recording': ['report', '/no/such/file'],
   'report, no sample in that time': [
     'report',
-    fixture('recordings/healthy-3.ndjson.gz'),
+    fixture('recordings/basics/healthy-3.ndjson.gz'),
     '--to',
     '2020-01-01T00:00:00Z',
   ],

@@ -7,10 +7,10 @@ import { runProgram } from '../program/program.ts';
 import { type Contract, numberByPosition, sortUnique } from './contract.ts';
 import { listFields, parseJsonOutput } from './json-fields.ts';
 
-const directory = join(import.meta.dirname, '../../test/fixtures/recordings');
+const directory = join(import.meta.dirname, '../../test/fixtures/recordings/basics');
 const locateRecording = (name: string) => join(directory, `${name}.ndjson.gz`);
 /** `diagnosis.others` has entries only during two problems at once. */
-const twoProblems = join(directory, '../incidents/fragmentation.ndjson.gz');
+const twoProblems = join(directory, '../faults/fragmentation.ndjson.gz');
 
 /** Lists the machine-readable output: JSON fields, CSV columns and the first words of the status line. */
 export async function probeMachineOutput(): Promise<Contract> {

@@ -7,7 +7,7 @@ import { openProgram } from '../terminal/program.ts';
 import type { Terminal } from '../terminal/terminal.ts';
 import type { Contract } from './contract.ts';
 
-const recording = join(import.meta.dirname, '../../test/fixtures/recordings/slow-disk.ndjson.gz');
+const recording = join(import.meta.dirname, '../../test/fixtures/recordings/basics/slow-disk.ndjson.gz');
 
 type Effect = {
   readonly keys: string;

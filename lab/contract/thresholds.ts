@@ -4,7 +4,7 @@ import { dump, load } from 'js-yaml';
 import { runProgram } from '../program/program.ts';
 import { type Contract, getListAt } from './contract.ts';
 
-const recording = join(import.meta.dirname, '../../test/fixtures/recordings/slow-disk.ndjson.gz');
+const recording = join(import.meta.dirname, '../../test/fixtures/recordings/basics/slow-disk.ndjson.gz');
 
 type Config = {
   readonly thresholds: {

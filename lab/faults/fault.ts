@@ -28,10 +28,10 @@ export type Fault = {
   readonly inject: (cluster: LabCluster, target: LabMember) => Promise<Injection | undefined>;
   /** Line 1 of `etcdoc top`, given the affected members. Adds the fault to `npm run gallery`. */
   readonly headline?: (...affected: LabMember[]) => RegExp;
-  /** Adds the fault to `npm run incidents`. The tests then require its recording in test/fixtures/incidents. */
+  /** Adds the fault to `npm run incidents`. The tests then require its recording in test/fixtures/recordings/faults. */
   readonly expected?: Expectation;
   readonly timing?: IncidentTiming;
-  /** Adds the fault to `npm run recordings`, which writes test/fixtures/recordings. */
+  /** Adds the fault to `npm run recordings`, which writes test/fixtures/recordings/basics. */
   readonly recording?: RecordingPlan;
   /** Adds the fault to `npm run demo`, whose cluster uses mutual TLS. */
   readonly isInDemo?: true;

@@ -17,7 +17,7 @@ import { type FaultResult, renderTimesPage } from './times.ts';
 //   [--calm SECONDS] [--record]
 // npm run gallery -- [FAULT|FILE...] --replay --out DIR [--sizes 80x24,...] [--themes dark,light]
 // --replay needs no cluster. It draws each state of the recorded faults and Kubernetes recordings.
-// --record also saves FAULT.ndjson.gz. test/fixtures/gallery has these for faults without a recorded incident.
+// --record also saves FAULT.ndjson.gz. test/fixtures/recordings/faults has these for faults without a recorded incident.
 
 keepDataInMemory();
 const options = parseOrExit('gallery', () => parseGalleryOptions(process.argv.slice(2)));

@@ -63,8 +63,8 @@ function selectRecordings(names: readonly string[]): string[] {
 /** Resolves the name of a fault or of a Kubernetes recording. Any other name must be a path. */
 function findRecording(nameOrPath: string): string {
   const name = galleryFaults.find((fault) => listNames(fault).includes(nameOrPath))?.name ?? nameOrPath;
-  const fixtures = ['incidents', 'gallery', 'kubernetes'].map((folder) =>
-    join(import.meta.dirname, '../../test/fixtures', folder, `${name}.ndjson.gz`),
+  const fixtures = ['faults', 'maintenance'].map((folder) =>
+    join(import.meta.dirname, '../../test/fixtures/recordings', folder, `${name}.ndjson.gz`),
   );
   const file = [...fixtures, nameOrPath].find((path) => existsSync(path));
   if (file === undefined) throw new Error(`no recording is named "${nameOrPath}"; use the name of a fault, or a path`);

@@ -18,7 +18,9 @@ let passed = 0;
 printRow('INCIDENT', 'EXPECTED', 'NAMED FIRST', 'AFTER s', 'OK', 'FALSE ALARMS');
 for (const incident of selected) {
   const { name, expected } = incident;
-  const target = record ? join(import.meta.dirname, `../../test/fixtures/incidents/${name}.ndjson.gz`) : undefined;
+  const target = record
+    ? join(import.meta.dirname, `../../test/fixtures/recordings/faults/${name}.ndjson.gz`)
+    : undefined;
   const cause = expected.cause ?? '-';
   try {
     const { first, seconds, falseAlarms } = await runIncident(incident, target);

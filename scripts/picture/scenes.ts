@@ -56,7 +56,7 @@ export const afterOutage: Opening = {
   file: 'top-after-outage.svg',
   title: 'etcdoc top, opened two minutes after two nodes lost power',
   size: { columns: 120, rows: 36 },
-  recording: 'test/fixtures/rehearsal/after-power-loss.ndjson.gz',
+  recording: 'test/fixtures/recordings/after-outage/after-power-loss.ndjson.gz',
   seconds: 10,
 };
 

@@ -18,7 +18,7 @@ const { selected, out } = parseOrExit('recordings', () => {
   return { selected: selectByName([demoScript, ...scenarios], positionals), out: values.out };
 });
 for (const scenario of scenarios.filter((candidate) => selected.includes(candidate))) {
-  const target = join(out ?? join(root, 'test/fixtures/recordings'), `${scenario.name}.ndjson.gz`);
+  const target = join(out ?? join(root, 'test/fixtures/recordings/basics'), `${scenario.name}.ndjson.gz`);
   await step(`Recording ${target}`, () => recordScenario(scenario, target));
 }
 if (selected.includes(demoScript)) {

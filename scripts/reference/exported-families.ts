@@ -42,7 +42,7 @@ async function collectFamilies(): Promise<ExportedFamilies> {
   };
 }
 
-const recording = new URL('../../test/fixtures/recordings/member-killed.ndjson.gz', import.meta.url);
+const recording = new URL('../../test/fixtures/recordings/basics/member-killed.ndjson.gz', import.meta.url);
 const customMetric = 'metrics: { example: { gauge: etcd_server_has_leader } }';
 
 /** Replays the failure of a member, and adds what that recording lacks. */

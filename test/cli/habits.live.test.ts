@@ -14,7 +14,7 @@ import { type ProcessResult, runProgram } from '../../lab/program/program.ts';
 
 const buildReplayFlags = (name: string) => [
   '--replay',
-  join(import.meta.dirname, `../fixtures/recordings/${name}.ndjson.gz`),
+  join(import.meta.dirname, `../fixtures/recordings/basics/${name}.ndjson.gz`),
 ];
 const splitLines = ({ stdout }: ProcessResult) => stdout.trimEnd().split('\n');
 
@@ -100,7 +100,7 @@ describe('on a running member', () => {
   });
 
   test('--can-drain without a name does not guess on another host', async () => {
-    const replay = ['--replay', 'test/fixtures/rehearsal/laptop.ndjson.gz'];
+    const replay = ['--replay', 'test/fixtures/recordings/maintenance/patch-upgrade-laptop.ndjson.gz'];
     const { code, stderr } = await runProgram(['check', '--can-drain', ...replay]);
     expect(code).toBe(2);
     expect(stderr).toContain('no single member on this host');

@@ -14,7 +14,7 @@ import { checkReportShape } from '../report/check-shape.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-program-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
-const recording = fileURLToPath(new URL('../fixtures/recordings/healthy-3.ndjson.gz', import.meta.url));
+const recording = fileURLToPath(new URL('../fixtures/recordings/basics/healthy-3.ndjson.gz', import.meta.url));
 /** Nothing listens on this port. */
 const unreachableFlags = ['--endpoints', 'http://127.0.0.1:1'];
 

@@ -11,7 +11,7 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 /** Unpacks a recording and returns its path. The recording of an incident is cut where the recovery starts. */
 const unpackRecording = (name: string): string => {
-  const lines = gunzipSync(readFileSync(join(import.meta.dirname, `../fixtures/${name}.ndjson.gz`)))
+  const lines = gunzipSync(readFileSync(join(import.meta.dirname, `../fixtures/recordings/${name}.ndjson.gz`)))
     .toString()
     .split(/(?<=\n)/);
   const end = lines.findIndex((line) => line.includes(`"text":"${recoveryStartMark}"`));
@@ -37,24 +37,24 @@ const checkRecording = async (rules: string, name: string) => {
 
 describe('check --rules', () => {
   test('legacy reports a missing leader immediately', async () => {
-    const { code, findings: reported } = await checkRecording('legacy', 'incidents/lost-quorum');
+    const { code, findings: reported } = await checkRecording('legacy', 'faults/lost-quorum');
     expect(code).toBe(1);
     expect(reported).toContainEqual(
       expect.objectContaining({ check: 'no-leader', severity: 'critical', source: 'Go etcdoc Leader Status' }),
     );
   });
   test('mixin waits as Prometheus would, and reports the duration', async () => {
-    const { code, findings: reported } = await checkRecording('mixin', 'incidents/lost-quorum');
+    const { code, findings: reported } = await checkRecording('mixin', 'faults/lost-quorum');
     expect(code).toBe(0);
     const leader = reported.find(({ source }) => source === 'etcd mixin etcdNoLeader');
     expect(leader).toMatchObject({ severity: 'info', text: expect.stringContaining('of 1m00s') });
   });
   test('no rule set fires on a healthy cluster', async () => {
     for (const rules of ['mixin', 'platform9', 'legacy']) {
-      expect(await checkRecording(rules, 'recordings/healthy-3')).toEqual({ code: 0, findings: [] });
+      expect(await checkRecording(rules, 'basics/healthy-3')).toEqual({ code: 0, findings: [] });
     }
     // The recorded release cannot safely upgrade to 3.6, which is reported as advice and not as a fault.
-    expect(await checkRecording('etcdoc', 'recordings/healthy-3')).toMatchObject({
+    expect(await checkRecording('etcdoc', 'basics/healthy-3')).toMatchObject({
       code: 0,
       findings: [
         { check: 'version-advisory', severity: 'info', text: expect.stringContaining('3.5.26') },

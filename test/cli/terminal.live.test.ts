@@ -76,7 +76,7 @@ test('a report fits a 24-line terminal without scrolling, and is complete with -
   const args = [
     'check',
     '--replay',
-    fileURLToPath(new URL('../fixtures/recordings/nospace.ndjson.gz', import.meta.url)),
+    fileURLToPath(new URL('../fixtures/recordings/basics/nospace.ndjson.gz', import.meta.url)),
     '--at',
     '2026-11-21T04:20:08Z',
   ];

@@ -114,7 +114,7 @@ test.each([
 );
 
 describe('--at', () => {
-  const recording = join(import.meta.dirname, '../fixtures/recordings/quorum-lost-and-regained.ndjson.gz');
+  const recording = join(import.meta.dirname, '../fixtures/recordings/basics/quorum-lost-and-regained.ndjson.gz');
   test.each(['check --brief', 'top -b -n 1 -o line'])('of %s accepts a time of day', async (command) => {
     const run = (at: string) => runProgram([...command.split(' '), '--replay', recording, '--at', at]);
     const result = await run('04:19:35');

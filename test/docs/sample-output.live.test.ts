@@ -9,7 +9,7 @@ test.each([
   ['docs/getting-started.md', ['demo']],
   ['docs/offline.md', ['inspect', 'saved-output/rancher-bundle']],
   ['docs/offline.md', ['inspect', 'log-verdicts/slow-disk-among-its-effects.log']],
-  ['docs/offline.md', ['report', 'recordings/member-killed.ndjson.gz']],
+  ['docs/offline.md', ['report', 'recordings/basics/member-killed.ndjson.gz']],
 ])('%s shows what the program prints for %j', async (page, args) => {
   const { stdout } = await runProgram(args, { cwd: fixtures });
   const reports = stdout.split(/^== DEMO RECORDING .*\n/m);

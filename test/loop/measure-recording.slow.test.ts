@@ -16,7 +16,7 @@ const pickReportedFields = (view: ClusterView | undefined) =>
   view && { findings: view.findings, causes: view.causes, unmeasured: view.unmeasured, diagnosis: getDiagnosis(view) };
 
 test('the report equals that of a monitor that checked every sample', async () => {
-  const path = 'test/fixtures/kubernetes/maintenance-hour.ndjson.gz';
+  const path = 'test/fixtures/recordings/maintenance/maintenance-hour.ndjson.gz';
   const monitor = createMonitor(options);
   let compared = 0;
   for await (const sample of readSamples(path)) {

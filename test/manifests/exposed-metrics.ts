@@ -15,7 +15,7 @@ export async function collectExposedMetrics(...recordings: readonly string[]): P
   const exposed = new Map<string, Set<string>>();
   for (const recording of recordings) {
     const monitor = createMonitor({ windowSeconds: 60 });
-    for await (const sample of readSamples(join(import.meta.dirname, '../fixtures/recordings', recording))) {
+    for await (const sample of readSamples(join(import.meta.dirname, '../fixtures/recordings/basics', recording))) {
       monitor.push({ ...sample, writes });
       const view = monitor.latest;
       if (view === undefined) continue;

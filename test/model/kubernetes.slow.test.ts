@@ -15,7 +15,7 @@ import { assessCluster, type ClusterVerdict } from '../../src/model/summary/verd
 import type { CauseId } from '../../src/model/view/cause.ts';
 import { listTimeline } from './timeline/replay-timeline.ts';
 
-const file = join(import.meta.dirname, '../fixtures/kubernetes/maintenance-hour.ndjson.gz');
+const file = join(import.meta.dirname, '../fixtures/recordings/maintenance/maintenance-hour.ndjson.gz');
 
 /** Operations on a real Kubernetes cluster, with the expected verdict, first cause and checks above info. */
 const moments: readonly (readonly [

@@ -15,7 +15,7 @@ async function replay(fixture: string): Promise<ClusterView[]> {
   const thresholds = { metrics: { walFsyncP99: slowDisk, backendCommitP99: slowDisk } };
   const monitor = createMonitor({ windowSeconds: 10, thresholds });
   const views: ClusterView[] = [];
-  for await (const sample of readSamples(join(import.meta.dirname, '../fixtures', `${fixture}.ndjson.gz`)))
+  for await (const sample of readSamples(join(import.meta.dirname, '../fixtures/recordings', `${fixture}.ndjson.gz`)))
     views.push(monitor.push(sample));
   return views;
 }
@@ -31,13 +31,13 @@ const hasAlarm = ({ status }: RawSample) => status?.errors.join().includes('NOSP
 
 describe('the first sample that contains a fault reports it', () => {
   test.each<[string, CheckId, (sample: RawSample) => boolean, HealthLabel[]]>([
-    ['recordings/member-killed', 'member-down', isRefused, ['DOWN', 'ok', 'ok']],
-    ['recordings/hung', 'member-down', hasTimedOut, ['HUNG', 'ok', 'ok']],
-    ['recordings/quorum-lost-and-regained', 'quorum-margin', isRefused, ['DOWN', 'DOWN', 'UNKNOWN']],
-    ['recordings/quorum-lost-and-regained', 'quorum-lost', hasNoLeader, ['DOWN', 'DOWN', 'NOLEADER']],
-    ['recordings/nospace', 'alarm-nospace', hasAlarm, ['NOSPACE', 'NOSPACE', 'NOSPACE']],
-    ['recordings/learner', 'learner', ({ learner }) => learner, ['ok', 'ok', 'ok', 'ok']],
-    ['incidents/partition-healed', 'quorum-margin', hasNoLeader, ['ok', 'NOLEADER', 'ok']],
+    ['basics/member-killed', 'member-down', isRefused, ['DOWN', 'ok', 'ok']],
+    ['basics/hung', 'member-down', hasTimedOut, ['HUNG', 'ok', 'ok']],
+    ['basics/quorum-lost-and-regained', 'quorum-margin', isRefused, ['DOWN', 'DOWN', 'UNKNOWN']],
+    ['basics/quorum-lost-and-regained', 'quorum-lost', hasNoLeader, ['DOWN', 'DOWN', 'NOLEADER']],
+    ['basics/nospace', 'alarm-nospace', hasAlarm, ['NOSPACE', 'NOSPACE', 'NOSPACE']],
+    ['basics/learner', 'learner', ({ learner }) => learner, ['ok', 'ok', 'ok', 'ok']],
+    ['faults/partition-healed', 'quorum-margin', hasNoLeader, ['ok', 'NOLEADER', 'ok']],
   ])('%s: %s', async (fixture, check, hasFault, health) => {
     const views = await replay(fixture);
     const first = views.findIndex(({ members }) => members.some(({ sample }) => hasFault(sample)));
@@ -48,9 +48,9 @@ describe('the first sample that contains a fault reports it', () => {
 });
 
 test.each<[string, CheckId, (sample: RawSample) => boolean, HealthLabel[]]>([
-  ['recordings/member-killed', 'member-down', isRefused, ['RESTARTED', 'ok', 'ok']],
-  ['recordings/quorum-lost-and-regained', 'quorum-lost', isRefused, ['RESTARTED', 'RESTARTED', 'ok']],
-  ['recordings/nospace', 'alarm-nospace', hasAlarm, ['ok', 'ok', 'ok']],
+  ['basics/member-killed', 'member-down', isRefused, ['RESTARTED', 'ok', 'ok']],
+  ['basics/quorum-lost-and-regained', 'quorum-lost', isRefused, ['RESTARTED', 'RESTARTED', 'ok']],
+  ['basics/nospace', 'alarm-nospace', hasAlarm, ['ok', 'ok', 'ok']],
 ])('%s: the first sample after the fault has no %s', async (fixture, check, hasFault, health) => {
   const views = await replay(fixture);
   const last = views.findLastIndex(({ members }) => members.some(({ sample }) => hasFault(sample)));
@@ -59,7 +59,7 @@ test.each<[string, CheckId, (sample: RawSample) => boolean, HealthLabel[]]>([
 });
 
 test('a slow disk is reported within two samples, and only for its own member', async () => {
-  const views = await replay('incidents/slow-disk-follower');
+  const views = await replay('faults/slow-disk-follower');
   const first = views.findIndex((view) => hasFinding(view, 'backend-commit-p99'));
   const beyond = views.findIndex(
     ({ members }) => (members[0]?.readings.backendCommitP99.value ?? 0) > slowDisk.warning,
@@ -69,7 +69,7 @@ test('a slow disk is reported within two samples, and only for its own member', 
 });
 
 test('a healthy cluster is complete in its first sample, and a leader change is counted once', async () => {
-  const views = await replay('recordings/five-members');
+  const views = await replay('basics/five-members');
   expect(views[0]).toMatchObject({
     quorum: { state: 'ok', voters: 5, healthy: 5, needed: 3, canLose: 2 },
     freshness: { state: 'complete' },
@@ -99,22 +99,22 @@ async function formatFinding(fixture: string, id: CheckId): Promise<string[]> {
 test('the event logs and findings are worded as in the golden file', async () => {
   const lines: string[] = [];
   for (const fixture of [
-    'recordings/member-killed',
-    'recordings/hung',
-    'recordings/quorum-lost-and-regained',
-    'recordings/nospace',
-    'recordings/learner',
-    'recordings/rolling-upgrade-3.4-3.5',
-    'incidents/member-added',
-    'incidents/slow-disk-follower',
+    'basics/member-killed',
+    'basics/hung',
+    'basics/quorum-lost-and-regained',
+    'basics/nospace',
+    'basics/learner',
+    'basics/rolling-upgrade-3.4-3.5',
+    'faults/member-added',
+    'faults/slow-disk-follower',
   ])
     lines.push(fixture, ...(await formatEvents(fixture)));
   for (const [fixture, check] of [
-    ['recordings/nospace', 'alarm-nospace'],
-    ['incidents/never-started-learner', 'member-unstarted'],
-    ['incidents/force-new-cluster', 'unlisted-endpoint'],
-    ['incidents/hung-disk', 'no-new-entry'],
-    ['incidents/refused-requests', 'requests-refused'],
+    ['basics/nospace', 'alarm-nospace'],
+    ['faults/never-started-learner', 'member-unstarted'],
+    ['faults/force-new-cluster', 'unlisted-endpoint'],
+    ['faults/hung-disk', 'no-new-entry'],
+    ['faults/refused-requests', 'requests-refused'],
   ] as const)
     lines.push(`${fixture} ${check}`, ...(await formatFinding(fixture, check)));
   await expect(`${lines.join('\n')}\n`).toMatchFileSnapshot('../goldens/recorded-faults.txt');

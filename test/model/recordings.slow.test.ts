@@ -4,7 +4,7 @@ import { readSamples } from '../../src/collector/recording/read-samples.ts';
 import { createMonitor } from '../../src/model/monitor.ts';
 import type { ClusterView } from '../../src/model/view/view.ts';
 
-const directory = join(import.meta.dirname, '../fixtures/recordings');
+const directory = join(import.meta.dirname, '../fixtures/recordings/basics');
 
 /** The view after each sample of a recording of a real cluster, oldest first. */
 async function replayViews(name: string): Promise<ClusterView[]> {

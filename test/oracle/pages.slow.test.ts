@@ -5,12 +5,12 @@ import { type AppliedFault, readTruth, runFiles } from '../../lab/oracle/truth.t
 import { watchSamples } from '../../lab/samples/watch-recording.ts';
 import { readSamples } from '../../src/collector/recording/read-samples.ts';
 
-const fixtures = join(import.meta.dirname, '../fixtures');
+const fixtures = join(import.meta.dirname, '../fixtures/recordings');
 
 /** In these runs, each fault has ended before the next one begins. */
 const runs = [
-  ...readdirSync(join(fixtures, 'oracle')).map((run) => `oracle/${run}`),
-  ...['failpoints', 'network', 'network-retransmissions', 'resources'].map((run) => `oracle-wider/${run}`),
+  ...readdirSync(join(fixtures, 'single-faults')).map((run) => `single-faults/${run}`),
+  ...['failpoints', 'network', 'network-retransmissions', 'resources'].map((run) => `compound-faults/${run}`),
 ];
 
 const harmlessKinds: readonly AppliedFault['kind'][] = ['planned-reboot', 'move-leader', 'replace'];

@@ -5,15 +5,15 @@ import { resolveProgramFile } from '../../lab/program/program.ts';
 // Bun's ahead-of-time compiler is experimental, and the unit tests do not run its code. Node.js is the reference.
 
 test.each([
-  ['recordings/five-members', 'top -b -o ndjson'],
-  ['recordings/slow-disk', 'top -b -o csv'],
-  ['recordings/quorum-lost-and-regained', 'top -b'],
-  ['recordings/nospace', 'check -v'],
-  ['incidents/rolling-upgrade', 'check --can-drain all'],
-  ['troubles/defrag-by-cron', 'check -o json'],
-  ['kubernetes/node-maintenance', 'top -b -o line'],
+  ['basics/five-members', 'top -b -o ndjson'],
+  ['basics/slow-disk', 'top -b -o csv'],
+  ['basics/quorum-lost-and-regained', 'top -b'],
+  ['basics/nospace', 'check -v'],
+  ['faults/rolling-upgrade', 'check --can-drain all'],
+  ['faults/defrag-by-cron', 'check -o json'],
+  ['maintenance/node-maintenance', 'top -b -o line'],
 ])('the executable and the Node.js bundle print the same for %s: %s', async (recording, command) => {
-  const args = [...command.split(' '), '--replay', `test/fixtures/${recording}.ndjson.gz`];
+  const args = [...command.split(' '), '--replay', `test/fixtures/recordings/${recording}.ndjson.gz`];
   const expected = run(process.execPath, [await resolveProgramFile('bundle.mjs'), ...args]);
   expect(expected.stdout).not.toBe('');
   expect(run(await resolveProgramFile('executable'), args)).toEqual(expected);

@@ -23,7 +23,8 @@ async function buildPeriod(
   return counter.result() ?? expect.fail('no sample');
 }
 
-const readPeriod = (name: string): Promise<Period> => buildPeriod(readSamples(`test/fixtures/${name}.ndjson.gz`));
+const readPeriod = (name: string): Promise<Period> =>
+  buildPeriod(readSamples(`test/fixtures/recordings/${name}.ndjson.gz`));
 
 /** Uses Markdown, which does not wrap sentences. */
 const renderMarkdown = async (samples: readonly ClusterSample[], since?: number): Promise<string> =>
@@ -37,9 +38,9 @@ const makeRevisionSamples = (...all: readonly bigint[]): ClusterSample[] =>
 
 describe('reports for real clusters', () => {
   test.each([
-    ['kubernetes', 'node-maintenance'],
-    ['recordings', 'quorum-lost-and-regained'],
-    ['recordings', 'nospace'],
+    ['maintenance', 'node-maintenance'],
+    ['basics', 'quorum-lost-and-regained'],
+    ['basics', 'nospace'],
   ])('%s/%s', async (folder, name) => {
     const text = renderPeriodReport(await readPeriod(`${folder}/${name}`), 'text', name);
     expect(text.split('\n').filter((line) => line.length > 80)).toEqual([]);
@@ -47,7 +48,7 @@ describe('reports for real clusters', () => {
   });
 
   test('the page has charts with the steps, and loads no external resources', async () => {
-    const page = renderPeriodReport(await readPeriod('kubernetes/node-maintenance'), 'html', 'a test');
+    const page = renderPeriodReport(await readPeriod('maintenance/node-maintenance'), 'html', 'a test');
     expect(page.match(/<figure>/g)).toHaveLength(9);
     expect(page.match(/<b>WAL fsync of [^<]+, in ms<\/b>/g)).toHaveLength(3);
     for (const style of ['cordon', 'planned'])
@@ -57,10 +58,12 @@ describe('reports for real clusters', () => {
 });
 
 test.each(['three-hosts-leader-faults', 'five-members'])('the timeline of %s has what really happened', async (run) => {
-  const period = await readPeriod(`oracle/${run}/recording`);
+  const period = await readPeriod(`single-faults/${run}/recording`);
   const { timeline, members, writes } = period;
   const sumSeconds = (rows: readonly PeriodRow[]) => sumBy(rows, ({ at, endedAt = period.to }) => endedAt - at) / 1000;
-  for (const fault of readTruth(`test/fixtures/oracle/${run}`).faults.filter(({ kind }) => kind !== 'move-leader')) {
+  for (const fault of readTruth(`test/fixtures/recordings/single-faults/${run}`).faults.filter(
+    ({ kind }) => kind !== 'move-leader',
+  )) {
     const shown = timeline.filter(
       ({ kind, at, endedAt = at }) => kind !== 'alert' && at <= fault.recoveredAt && endedAt >= fault.startedAt,
     );

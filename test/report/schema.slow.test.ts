@@ -21,7 +21,7 @@ describe('the published schema', () => {
   test('accepts a report', () => expect(checkReportShape(report)).toEqual([]));
 
   test('describes every field during node maintenance, with writers', async () => {
-    const monitor = await replayFixture('kubernetes/node-maintenance');
+    const monitor = await replayFixture('maintenance/node-maintenance');
     const view = monitor.latest ?? expect.fail('no view');
     const report = JSON.parse(formatCheckJson(view, { failOn: 'critical', from }));
     expect(report).toMatchObject({ diagnosis: { goOn: { word: 'WAIT' } }, writes: { writers: expect.any(Array) } });

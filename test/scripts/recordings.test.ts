@@ -6,7 +6,7 @@ import { listPrivateStrings } from '../../lab/files/private-strings.ts';
 import { scenarios } from '../../scripts/recordings/scenarios.ts';
 
 const root = join(import.meta.dirname, '../..');
-const files = globSync('test/fixtures/recordings/*.gz', { cwd: root }).sort();
+const files = globSync('test/fixtures/recordings/basics/*.gz', { cwd: root }).sort();
 const readRecordingText = (file: string) => gunzipSync(readFileSync(join(root, file))).toString();
 
 test('there is a recording of every scenario, and each is small', () => {

@@ -53,16 +53,16 @@ test('the page has at most 3,000 words', () => {
 });
 
 test.each([
-  ['Slow disk', 'recordings/slow-disk', '2026-11-21T04:18:15Z'],
-  ['Member down', 'incidents/disk-full', '2027-01-08T16:32:34Z'],
-  ['No quorum', 'recordings/quorum-lost-and-regained', '2026-11-21T04:19:32Z'],
-  ['Database full', 'recordings/nospace', '2026-11-21T04:20:03Z'],
-  ['Runaway writer', 'gallery/runaway', '2026-12-27T06:26:21Z'],
-  ['TLS errors', 'incidents/expired-certificate', '2027-01-08T16:54:18Z'],
+  ['Slow disk', 'basics/slow-disk', '2026-11-21T04:18:15Z'],
+  ['Member down', 'faults/disk-full', '2027-01-08T16:32:34Z'],
+  ['No quorum', 'basics/quorum-lost-and-regained', '2026-11-21T04:19:32Z'],
+  ['Database full', 'basics/nospace', '2026-11-21T04:20:03Z'],
+  ['Runaway writer', 'faults/runaway', '2026-12-27T06:26:21Z'],
+  ['TLS errors', 'faults/expired-certificate', '2027-01-08T16:54:18Z'],
 ])('"%s" shows the first lines of check for %s', async (heading, recording, at) => {
   const section = page.split(/^## /m).find((text) => text.startsWith(`${heading}\n`)) ?? '';
   const shown = /```text\n(.+?)\n```/s.exec(section)?.[1] ?? 'no output in this section';
-  const file = fileURLToPath(new URL(`test/fixtures/${recording}.ndjson.gz`, root));
+  const file = fileURLToPath(new URL(`test/fixtures/recordings/${recording}.ndjson.gz`, root));
   const { stdout } = await runProgram(['check', '--brief', '--replay', file, '--at', at]);
   expect(shown).toBe(stdout.split('\n', shown.split('\n').length).join('\n'));
 });

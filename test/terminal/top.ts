@@ -11,7 +11,7 @@ import { formatClock } from '../../src/util/time.ts';
 
 /** Returns the path of a fixture recording. */
 export const resolveRecording = (name: string) =>
-  fileURLToPath(new URL(`../fixtures/recordings/${name}.ndjson.gz`, import.meta.url));
+  fileURLToPath(new URL(`../fixtures/recordings/basics/${name}.ndjson.gz`, import.meta.url));
 
 /** Hides the test machine's config files from the program. */
 const isolatedEnv = { HOME: '/nonexistent', XDG_CONFIG_HOME: '/nonexistent' };

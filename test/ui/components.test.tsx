@@ -22,7 +22,7 @@ import { colorDisplay } from './render.ts';
 const panes = { Header, Members, Alerts, HeatmapRows, RatePlot, Plot, Cluster, TimeAxis, Events, Footer };
 
 const samples: ClusterSample[] = [];
-for await (const sample of readSamples('test/fixtures/recordings/healthy-3.ndjson.gz')) samples.push(sample);
+for await (const sample of readSamples('test/fixtures/recordings/basics/healthy-3.ndjson.gz')) samples.push(sample);
 
 /** Mounts the screen, and returns a function that draws the next frame and lists the panes that rendered. */
 function mount() {

@@ -37,8 +37,8 @@ test.each([
   ['slow-disk', 34, 'disk'],
   ['member-killed', 16, 'health'],
   ['nospace', 14, 'keyspace'],
-  ['../incidents/slow-network', 120, 'network'],
-  ['../incidents/large-reads', 18, 'clients'],
+  ['../faults/slow-network', 120, 'network'],
+  ['../faults/large-reads', 18, 'clients'],
 ])('%s after %i s is explained by %s', async (recording, seconds, id) => {
   const view = await replayView(recording, seconds);
   const breaches = (view.timeline ?? []).flatMap((one) => suggestEntryDiagnostic(one, view)?.id ?? []);

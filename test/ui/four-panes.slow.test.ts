@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { galleryFaults } from '../../lab/faults/catalogue.ts';
@@ -22,15 +21,13 @@ const sizes = [
   [80, 12],
 ] as const;
 
-const resolveFixture = (path: string) => join(import.meta.dirname, '../fixtures', `${path}.ndjson.gz`);
+const resolveFixture = (path: string) => join(import.meta.dirname, '../fixtures/recordings', `${path}.ndjson.gz`);
 
 const recordings = [
-  ...galleryFaults.map(
-    ({ name }) => [`incidents/${name}`, `gallery/${name}`].find((path) => existsSync(resolveFixture(path))) ?? name,
-  ),
-  'kubernetes/node-maintenance',
-  'kubernetes/long-reboot',
-  'recordings/five-members',
+  ...galleryFaults.map(({ name }) => `faults/${name}`),
+  'maintenance/node-maintenance',
+  'maintenance/long-reboot',
+  'basics/five-members',
 ];
 
 /** Checks the screen of the newest sample at every size. */

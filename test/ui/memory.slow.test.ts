@@ -14,7 +14,7 @@ test('a thousand full refreshes do not leak memory', async () => {
   try {
     const outfile = join(directory, 'refreshes.mjs');
     await bundleTestProgram({ outfile, entryPoints: [resolvePath('refreshes.tsx')] });
-    const recording = resolvePath('../fixtures/recordings/slow-disk.ndjson.gz');
+    const recording = resolvePath('../fixtures/recordings/basics/slow-disk.ndjson.gz');
     // The first 1,200 refreshes are a warm-up.
     const counts = ['1200', '1250', '1300', '2200', '2250', '2300'];
     const run = promisify(execFile)(process.execPath, [outfile, recording, ...counts]);

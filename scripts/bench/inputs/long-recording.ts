@@ -6,7 +6,7 @@ import { createGzip, gunzipSync } from 'node:zlib';
 /** 91 minutes of a real Kubernetes control plane, with reboots, a runaway writer and a loss of quorum. */
 export const kubernetesRecording = join(
   import.meta.dirname,
-  '../../../test/fixtures/kubernetes/maintenance-hour.ndjson.gz',
+  '../../../test/fixtures/recordings/maintenance/maintenance-hour.ndjson.gz',
 );
 
 export const hourMs = 3_600_000;

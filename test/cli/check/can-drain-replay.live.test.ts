@@ -7,8 +7,8 @@ import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { checkReportShape } from '../../report/check-shape.ts';
 
 const root = join(import.meta.dirname, '../../..');
-const demo = join(root, 'test/fixtures/recordings/slow-disk-and-power-off.ndjson.gz');
-const quorumLostRecording = join(root, 'test/fixtures/recordings/quorum-lost-and-regained.ndjson.gz');
+const demo = join(root, 'test/fixtures/recordings/basics/slow-disk-and-power-off.ndjson.gz');
+const quorumLostRecording = join(root, 'test/fixtures/recordings/basics/quorum-lost-and-regained.ndjson.gz');
 
 /** Offsets into the demo, in seconds: the cluster is healthy, and a member is down. */
 const [healthySecond, memberDownSecond] = [150, 172];

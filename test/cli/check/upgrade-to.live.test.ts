@@ -124,7 +124,7 @@ test('reads the unit and the backups on this host, and prints no value', async (
 });
 
 test('a replay cannot verify a minor upgrade, and other modes conflict', async () => {
-  const recording = join(import.meta.dirname, '../../fixtures/recordings/rolling-upgrade-3.4-3.5.ndjson.gz');
+  const recording = join(import.meta.dirname, '../../fixtures/recordings/basics/rolling-upgrade-3.4-3.5.ndjson.gz');
   const args = ['--replay', recording, '--upgrade-to', '3.6'];
   expect((await runJsonCheck(...args)).upgrade.members[0]).toMatchObject({ flags: 'unchecked', v2Data: 'unchecked' });
   for (const other of ['--can-drain=all', '--rules=mixin', '--fail-on=warning', '--wait=1m', '--backups=.'])

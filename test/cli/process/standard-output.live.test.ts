@@ -13,7 +13,7 @@ import { openRecorder } from '../../../src/collector/recording/recorder.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'etcdoc-output-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
-const recording = fileURLToPath(new URL('../../fixtures/recordings/slow-disk.ndjson.gz', import.meta.url));
+const recording = fileURLToPath(new URL('../../fixtures/recordings/basics/slow-disk.ndjson.gz', import.meta.url));
 /** The capacity of a pipe. The output has to exceed it. */
 const pipeBytes = 65_536;
 

@@ -51,7 +51,7 @@ const healthy: Files = {
   'snapshot.db': snapshot,
   'notes.txt': 'The cluster was slow on Monday.\n',
 };
-const readRecording = (name: string) => read(`recordings/${name}.ndjson.gz`);
+const readRecording = (name: string) => read(`recordings/basics/${name}.ndjson.gz`);
 const buildDiagnosis = (verdict: string) =>
   JSON.stringify({ schema: 'etcdoc.diagnose/v1', results: [{ id: 'hashkv', verdict, summary: 'the hashes differ' }] });
 
@@ -263,7 +263,7 @@ test("a bundle's verdict ignores its backups and the diagnostics that did not ap
 });
 
 test('an outage that ends within a recording is a warning', async () => {
-  const { level, headline } = await inspect(join(fixtures, 'recordings/quorum-lost-and-regained.ndjson.gz'));
+  const { level, headline } = await inspect(join(fixtures, 'recordings/basics/quorum-lost-and-regained.ndjson.gz'));
   expect({ level, headline }).toEqual({ level: 'warning', headline: expect.stringMatching(/recovered.*quorum lost/) });
 });
 

@@ -211,7 +211,7 @@ describe('a bad file', () => {
 });
 
 test('the slow requests in a bundle are judged against its own recording', async () => {
-  const bundle = join(import.meta.dirname, '../../fixtures/rehearsal/healthy-bundle.tar.gz');
+  const bundle = join(import.meta.dirname, '../../fixtures/bundles/healthy.tar.gz');
   writeFile('alone.log', execFileSync('tar', ['xzOf', bundle, '--wildcards', '*/etcd.log']));
   expect((await inspect(bundle)).stdout).toMatch(/^OK /);
   expect((await inspect('alone.log')).stdout).toMatch(/^WARN .*slow apply/);

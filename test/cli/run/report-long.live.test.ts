@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { runProgram } from '../../../lab/program/program.ts';
 
 test('reports the operations performed during an hour on a real Kubernetes cluster', async () => {
-  const recording = 'test/fixtures/kubernetes/maintenance-hour.ndjson.gz';
+  const recording = 'test/fixtures/recordings/maintenance/maintenance-hour.ndjson.gz';
   const { stdout } = await runProgram(['report', recording, '--to', '2026-12-17T07:27:15Z', '-o', 'md']);
   for (const line of [
     /06:35:.*clients gone/,

@@ -15,8 +15,8 @@ import { simulateReboots } from '../../model/maintenance/rolling-reboot.ts';
 const cwd = mkdtempSync(join(tmpdir(), 'etcdoc-report-'));
 afterAll(() => rmSync(cwd, { recursive: true }));
 
-const nodes = resolve('test/fixtures/kubernetes/node-maintenance.ndjson.gz');
-const short = resolve('test/fixtures/recordings/healthy-3.ndjson.gz');
+const nodes = resolve('test/fixtures/recordings/maintenance/node-maintenance.ndjson.gz');
+const short = resolve('test/fixtures/recordings/basics/healthy-3.ndjson.gz');
 const read = (name: string): string => readFileSync(join(cwd, name), 'utf8');
 
 /** Two quiet minutes; then each minute a node is cordoned for 40 seconds, and down for 20 of them. */

@@ -13,7 +13,7 @@ import { formatClock, hourMs } from '../../../src/util/time.ts';
 import { renderReplayScreen } from '../../ui/replay/replay.ts';
 import { openReplayScreen } from './replay-screen.ts';
 
-const recording = 'test/fixtures/kubernetes/node-maintenance.ndjson.gz';
+const recording = 'test/fixtures/recordings/maintenance/node-maintenance.ndjson.gz';
 const samples = await Array.fromAsync(readSamples(recording));
 const getTime = (number: number): number => samples.at(number)?.at ?? 0;
 const getClock = (number: number): string => formatClock(getTime(number));
@@ -124,7 +124,7 @@ test.each([
 });
 
 test('a distant time is shown before its history is loaded, and another jump cancels the loading', async () => {
-  const replay = await openReplayScreen('test/fixtures/kubernetes/maintenance-hour.ndjson.gz');
+  const replay = await openReplayScreen('test/fixtures/recordings/maintenance/maintenance-hour.ndjson.gz');
   const start = replay.screen.frame().view?.at ?? 0;
   replay.jump('07:00:30');
   await replay.until(() => replay.player.status.seek?.hasPreview);

@@ -9,7 +9,7 @@ import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import { hourMs } from '../../../src/util/time.ts';
 import { makeTempDirectory } from '../../tools/diagnostics/log-files.ts';
 
-const fixture = fileURLToPath(new URL('../../fixtures/recordings/healthy-3.ndjson.gz', import.meta.url));
+const fixture = fileURLToPath(new URL('../../fixtures/recordings/basics/healthy-3.ndjson.gz', import.meta.url));
 const samples = (await Array.fromAsync(readSamples(fixture))).slice(0, 12);
 
 /** The monotonic clock starts again in each run. */

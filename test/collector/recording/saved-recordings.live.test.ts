@@ -10,7 +10,7 @@ const directory = mkdtempSync(join(tmpdir(), 'etcdoc-saved-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 const text = gunzipSync(
-  readFileSync(new URL('../../fixtures/recordings/healthy-3.ndjson.gz', import.meta.url)),
+  readFileSync(new URL('../../fixtures/recordings/basics/healthy-3.ndjson.gz', import.meta.url)),
 ).toString();
 const lines = text.trimEnd().split('\n');
 

@@ -56,12 +56,12 @@ test('another host gets the states, ids and numbers of /health', async () => {
   expect(other.alerts).toContainEqual(expect.objectContaining({ message: 'WAL fsyncs are slow', threshold: 0.01 }));
 });
 
-test.each(['gallery/runaway', 'writers/runaway-flaps'])(
+test.each(['faults/runaway', 'faults/runaway-flaps'])(
   'another host reads no name of the writes in %s',
   async (name) => {
     const monitor = createMonitor({ windowSeconds: 60 });
     let [count, shownLocally] = [0, 0];
-    for await (const sample of readSamples(join(import.meta.dirname, `../../fixtures/${name}.ndjson.gz`))) {
+    for await (const sample of readSamples(join(import.meta.dirname, `../../fixtures/recordings/${name}.ndjson.gz`))) {
       const writers = sample.writes?.writers.map((one) => ({
         ...one,
         namespace: `marker-${one.namespace}`,

@@ -3,7 +3,7 @@ import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 
-const directory = join(import.meta.dirname, '../../fixtures/recordings');
+const directory = join(import.meta.dirname, '../../fixtures/recordings/basics');
 
 /** Replays a recording, and returns every `stride`th view and the last one, oldest first. */
 export async function readRecordedViews(name: string, stride = Number.POSITIVE_INFINITY): Promise<ClusterView[]> {

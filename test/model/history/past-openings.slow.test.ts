@@ -8,16 +8,15 @@ import { formatPast } from './past-facts.ts';
 // The oracle compares these openings with the injected faults, within ten seconds. This file shows any smaller change.
 
 test('the past of real openings, from the log, the WAL and both', async () => {
-  const fixtures = join(import.meta.dirname, '../../fixtures');
+  const fixtures = join(import.meta.dirname, '../../fixtures/recordings');
   // Each opening reaches back 15 minutes, so two rounds cover every fault of the run.
-  const openings = readdirSync(join(fixtures, 'oracle-past'))
+  const openings = readdirSync(join(fixtures, 'ended-faults'))
     .filter((file) => file.includes('-cp-'))
     .sort();
   const files = [
-    ...[...openings.slice(15, 18), ...openings.slice(-3)].map((file) => `oracle-past/${file}`),
-    ...readdirSync(join(fixtures, 'past'))
-      .sort()
-      .map((file) => `past/${file}`),
+    ...[...openings.slice(15, 18), ...openings.slice(-3)].map((file) => `ended-faults/${file}`),
+    'after-outage/kubelets-rebooted.ndjson.gz',
+    'after-outage/kubelets-survivor.ndjson.gz',
   ];
   const lines: string[] = [];
   for (const file of files) {

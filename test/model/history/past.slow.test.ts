@@ -376,7 +376,7 @@ test.each(
   ['survivor', 'rebooted'].flatMap((node) => ['log and WAL', 'only the WAL'].map((variant) => [node, variant])),
 )('the %s node knows of a real loss of quorum from %s', async (node, variant = '') => {
   const view = await replayOpening(
-    join(import.meta.dirname, `../../fixtures/past/kubelets-${node}.ndjson.gz`),
+    join(import.meta.dirname, `../../fixtures/recordings/after-outage/kubelets-${node}.ndjson.gz`),
     variant,
   );
   expect(getDiagnosis(view).headline).toMatch(

@@ -110,7 +110,7 @@ describe('members with private client ports', () => {
 });
 
 describe('recordings of k0s from 0.18.0', () => {
-  const watch = (name: string) => watchSamples(readSamples(`test/fixtures/k0s/${name}.ndjson.gz`), 'screen');
+  const watch = (name: string) => watchSamples(readSamples(`test/fixtures/recordings/k0s/${name}.ndjson.gz`), 'screen');
 
   test('a healthy cluster raises nothing', async () => {
     expect(listAboveInfo(await watch('healthy'), () => true)).toEqual([]);

@@ -43,7 +43,7 @@ function diagnose(samples: readonly ClusterSample[], cordonedId?: string) {
 
 test('a cordon does not change the diagnosis of a member that fails on a running host', async () => {
   const compared = new Set<string>();
-  for (const file of globSync('test/fixtures/{incidents,troubles}/*.ndjson.gz')) {
+  for (const file of globSync('test/fixtures/recordings/faults/*.ndjson.gz')) {
     const samples = await Array.fromAsync(takeUntilRecovery(readSamples(file)));
     const polled = samples.flatMap(({ members }) => members);
     const { id } =

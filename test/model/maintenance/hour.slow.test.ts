@@ -215,7 +215,7 @@ test('line 2 does not suggest the member that just returned', () => {
 });
 
 test('a real Kubernetes recording, at each maintenance step', async () => {
-  const replay = readSamples('test/fixtures/kubernetes/node-maintenance.ndjson.gz');
+  const replay = readSamples('test/fixtures/recordings/maintenance/node-maintenance.ndjson.gz');
   const { views, lines } = await watchSamples(replay, 'screen');
   const moments = {
     '19:05:20': healthyStatus,

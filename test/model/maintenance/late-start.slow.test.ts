@@ -65,7 +65,7 @@ test.each([
   ['after-own-reboot', 'MAINTENANCE cp-3 is done.'],
   ['laptop-reboots', 'DONE Nothing is left to do: all 3 nodes were rebooted'],
 ])('%s stays calm, and ends with what it has watched', async (name, end) => {
-  const path = join(import.meta.dirname, `../../fixtures/kubernetes/${name}.ndjson.gz`);
+  const path = join(import.meta.dirname, `../../fixtures/recordings/maintenance/${name}.ndjson.gz`);
   const screens = listScreens(await Array.fromAsync(readSamples(path)));
   const start = screens.findIndex((screen) => screen.startsWith('MAINTENANCE'));
   expect(screens.slice(start).filter((screen) => !/^MAINTENANCE|^HEALTHY/.test(screen))).toEqual([]);

@@ -10,10 +10,10 @@ import type { ClusterView } from '../../../src/model/view/view.ts';
 import { listDrainable } from './member-states.ts';
 
 const replay = async (name: string, thresholds?: Thresholds) =>
-  (await watchSamples(readSamples(`test/fixtures/${name}.ndjson.gz`), 'screen', thresholds)).views;
+  (await watchSamples(readSamples(`test/fixtures/recordings/${name}.ndjson.gz`), 'screen', thresholds)).views;
 
 const replayToEnd = async (name: string, thresholds?: Thresholds) =>
-  (await replay(`drain-gate/${name}`, thresholds)).at(-1) ?? expect.fail('no samples');
+  (await replay(`maintenance/${name}`, thresholds)).at(-1) ?? expect.fail('no samples');
 
 describe('the drain gate', () => {
   test('refuses during a snapshot transfer even if that check is muted; the headline says why', async () => {
@@ -25,7 +25,7 @@ describe('the drain gate', () => {
   test('approves once leadership is stable after a series of elections', async () => {
     // The recording has neither reads nor peer traffic.
     const samples = await Array.fromAsync(
-      readSamples('test/fixtures/drain-gate/elections-then-calm.ndjson.gz'),
+      readSamples('test/fixtures/recordings/maintenance/elections-then-calm.ndjson.gz'),
       withRead,
     );
     const view = (await watchSamples(samples, 'screen')).views.at(-1) ?? expect.fail('no samples');
@@ -49,13 +49,13 @@ describe('maintenance on Kubernetes', () => {
     views.findLast(({ at }) => formatUtcTime(at) <= time) ?? expect.fail(`no sample before ${time}`);
 
   test('a rebooting host that alternates between refusing and timing out is not flapping', async () => {
-    const causes = (await replay('kubernetes/long-reboot')).flatMap((view) => view.causes.map(({ cause }) => cause));
+    const causes = (await replay('maintenance/long-reboot')).flatMap((view) => view.causes.map(({ cause }) => cause));
     expect(causes).toContain('planned-reboot');
     expect(causes).not.toContain('member-flapping');
   });
 
   test('a drain blocked by a disruption budget gets no GO', async () => {
-    const views = await replay('kubernetes/blocked-drain');
+    const views = await replay('maintenance/blocked-drain');
     const whileCordoned = views
       .filter(({ at }) => formatUtcTime(at) >= '13:52:34' && formatUtcTime(at) < '13:53:47')
       .map(getDiagnosis);
@@ -71,7 +71,7 @@ describe('maintenance on Kubernetes', () => {
   });
 
   test('a reboot of more than two minutes is not a crash loop', async () => {
-    const views = await replay('kubernetes/long-reboot');
+    const views = await replay('maintenance/long-reboot');
     const badges = views
       .filter(({ at }) => formatUtcTime(at) >= '14:22:44')
       .map((view) => getDiagnosis(view).badge.label);

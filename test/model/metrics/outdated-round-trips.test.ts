@@ -46,7 +46,7 @@ describe('round trips are stale for 90 seconds', () => {
   test('between two followers that were cut off from each other', async () => {
     const samples: ClusterSample[] = [];
     for await (const sample of readSamples(
-      join(import.meta.dirname, '../../fixtures/incidents/followers-apart.ndjson.gz'),
+      join(import.meta.dirname, '../../fixtures/recordings/faults/followers-apart.ndjson.gz'),
     ))
       samples.push(sample);
     const over = samples.findIndex(({ marks = [] }) => marks.some(({ text }) => text === recoveryEndMark));

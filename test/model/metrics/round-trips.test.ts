@@ -6,7 +6,7 @@ import { createMonitor } from '../../../src/model/monitor.ts';
 test.each(['five-members', 'member-killed', 'slow-disk'])(
   'incrementally computed round trips match a full history scan: %s',
   async (name) => {
-    const recording = fileURLToPath(new URL(`../../fixtures/recordings/${name}.ndjson.gz`, import.meta.url));
+    const recording = fileURLToPath(new URL(`../../fixtures/recordings/basics/${name}.ndjson.gz`, import.meta.url));
     const monitor = createMonitor({ windowSeconds: 60 });
     const then = [];
     for await (const sample of readSamples(recording)) then.push(monitor.push(sample).rtt);

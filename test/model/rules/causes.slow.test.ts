@@ -15,7 +15,7 @@ test.each(
   const monitor = createMonitor({ windowSeconds: 60, rules, rulesStepSeconds: 5 });
   let causes = 0;
   for await (const sample of readSamples(
-    join(import.meta.dirname, '../../fixtures/incidents', `${incident}.ndjson.gz`),
+    join(import.meta.dirname, '../../fixtures/recordings/faults', `${incident}.ndjson.gz`),
   )) {
     const view = monitor.push(sample);
     const worst = Math.max(0, ...view.findings.map(({ severity }) => severityRank[severity]));

@@ -22,7 +22,7 @@ function listBadgeChanges(samples: readonly ClusterSample[]): string[] {
 
 describe('findings clear when the problem ends', () => {
   test('a runaway writer', async () => {
-    const file = join(import.meta.dirname, '../../fixtures/writers/runaway-flaps.ndjson.gz');
+    const file = join(import.meta.dirname, '../../fixtures/recordings/faults/runaway-flaps.ndjson.gz');
     const samples: ClusterSample[] = [];
     for await (const sample of readSamples(file)) samples.push(sample);
     expect(listBadgeChanges(samples)).toEqual(['HEALTHY', 'DEGRADED', 'HEALTHY']);
@@ -41,7 +41,7 @@ test('four manual restarts 30 seconds apart are not a crash loop', async () => {
   const monitor = createMonitor({ windowSeconds: 60 });
   const reported = new Set<string>();
   for await (const sample of readSamples(
-    join(import.meta.dirname, '../../fixtures/kubernetes/maintenance-hour.ndjson.gz'),
+    join(import.meta.dirname, '../../fixtures/recordings/maintenance/maintenance-hour.ndjson.gz'),
   )) {
     const second = (sample.at - (monitor.sampleAt(0)?.at ?? sample.at)) / 1000;
     if (second > 2650) break;

@@ -5,7 +5,7 @@ import { createMonitor } from '../../../src/model/monitor.ts';
 import { assessCluster } from '../../../src/model/summary/verdict.ts';
 import { simulateView } from '../causes/views.ts';
 
-const incidents = join(import.meta.dirname, '../../fixtures/incidents');
+const incidents = join(import.meta.dirname, '../../fixtures/recordings/faults');
 const verdictRank = { unhealthy: 0, degraded: 1, healthy: 2, unknown: 0 } as const;
 const allowed = { critical: 0, warning: 1, info: 2 } as const;
 

@@ -6,13 +6,13 @@ import { createMonitor, screenOptions } from '../../../src/model/monitor.ts';
 const presentTense = /\b(is|are|has|have|does|stops|serves|wait|follow|sees|receives|loses)\b/;
 
 test.each([
-  'oracle-wider/network/recording',
-  'oracle-wider/failpoints/recording',
-  'troubles/defrag-by-cron',
-  'troubles/cpu-limit-on-field-disks',
+  'compound-faults/network/recording',
+  'compound-faults/failpoints/recording',
+  'faults/defrag-by-cron',
+  'faults/cpu-limit-on-field-disks',
 ])('no ended incident of %s is in the present tense', async (name) => {
   const monitor = createMonitor(screenOptions);
-  for await (const sample of readSamples(join(import.meta.dirname, `../../fixtures/${name}.ndjson.gz`)))
+  for await (const sample of readSamples(join(import.meta.dirname, `../../fixtures/recordings/${name}.ndjson.gz`)))
     monitor.push(sample);
   const ended = monitor.latest?.timeline?.filter(({ kind, endedAt }) => kind === 'incident' && endedAt) ?? [];
   const texts = ended.flatMap(({ text, shorter = [], short }) => [text, ...shorter, short]);

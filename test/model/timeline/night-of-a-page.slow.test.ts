@@ -19,7 +19,7 @@ async function replay(name: string, edit = (sample: ClusterSample) => sample) {
   const monitor = createMonitor({ ...screenOptions, ignoredReasons: labIgnoredReasons });
   const period = createPeriod();
   const screens = [];
-  for await (const sample of readSamples(`test/fixtures/rehearsal/${name}.ndjson.gz`)) {
+  for await (const sample of readSamples(`test/fixtures/recordings/after-outage/${name}.ndjson.gz`)) {
     const view = monitor.push(edit(sample));
     period.add(monitor);
     const { badge, headline, goOn } = getDiagnosis(view);

@@ -5,7 +5,7 @@ import { formatTimelineLine, listTimeline, replayFixture } from './replay-timeli
 describe('a maintenance of two nodes of a real Kubernetes', () => {
   let monitor: Monitor;
   beforeAll(async () => {
-    monitor = await replayFixture('kubernetes/node-maintenance');
+    monitor = await replayFixture('maintenance/node-maintenance');
   });
   const viewAt = (utc: string) => monitor.viewAt(monitor.numberAt(Date.parse(`2026-12-22T${utc}.999Z`)));
 
@@ -36,7 +36,7 @@ describe('a maintenance of two nodes of a real Kubernetes', () => {
   });
 
   test('shows write bursts without WAL access', async () => {
-    const { latest } = await replayFixture('kubernetes/node-maintenance', (sample) => ({
+    const { latest } = await replayFixture('maintenance/node-maintenance', (sample) => ({
       ...sample,
       writes: undefined,
     }));
@@ -46,25 +46,22 @@ describe('a maintenance of two nodes of a real Kubernetes', () => {
 });
 
 test.each([
-  ['incidents/idle', []],
-  ['incidents/busy', []],
-  ['incidents/snapshot-taken', []],
-  ['incidents/crash', ['cp-1 restarted: down 19s, writes continued']],
-  ['incidents/hang', ['cp-1 was unresponsive: lasted 9s']],
-  ['incidents/rolling-restart', ['cp-2 restarted', 'cp-3 restarted: down 1s', 'cp-1 restarted: down 2s']],
-  [
-    'incidents/rolling-upgrade',
-    ['an upgrade is in progress', ...[1, 2, 3].map((n) => `cp-${n} restarted: now 3.5.16`)],
-  ],
-  ['incidents/lost-quorum', ['cp-1 restarted', 'cp-2 restarted', 'quorum lost for 6s; cp-1 and cp-2 down 7s']],
-  ['incidents/nospace', ['database full: no writes']],
-  ['incidents/partition-healed', ['cp-2: partition', 'cp-2 was cut off: lasted 51s']],
-  ['incidents/hung-disk', ['cp-1: replication stalled']],
-  ['incidents/expired-certificate', ['cp-2: certificate', 'cp-2 restarted: down 8s']],
-  ['incidents/leader-moved-often', ['leader changed 6 times']],
-  ['incidents/leader-moved', ['leader changed: cp-3 -> cp-1']],
-  ['incidents/furious-client', ['runaway writer: 760 writes/s']],
-  ['recordings/learner', ['cp-4 was added', 'cp-4 was promoted']],
+  ['faults/idle', []],
+  ['faults/busy', []],
+  ['faults/snapshot-taken', []],
+  ['faults/crash', ['cp-1 restarted: down 19s, writes continued']],
+  ['faults/hang', ['cp-1 was unresponsive: lasted 9s']],
+  ['faults/rolling-restart', ['cp-2 restarted', 'cp-3 restarted: down 1s', 'cp-1 restarted: down 2s']],
+  ['faults/rolling-upgrade', ['an upgrade is in progress', ...[1, 2, 3].map((n) => `cp-${n} restarted: now 3.5.16`)]],
+  ['faults/lost-quorum', ['cp-1 restarted', 'cp-2 restarted', 'quorum lost for 6s; cp-1 and cp-2 down 7s']],
+  ['faults/nospace', ['database full: no writes']],
+  ['faults/partition-healed', ['cp-2: partition', 'cp-2 was cut off: lasted 51s']],
+  ['faults/hung-disk', ['cp-1: replication stalled']],
+  ['faults/expired-certificate', ['cp-2: certificate', 'cp-2 restarted: down 8s']],
+  ['faults/leader-moved-often', ['leader changed 6 times']],
+  ['faults/leader-moved', ['leader changed: cp-3 -> cp-1']],
+  ['faults/furious-client', ['runaway writer: 760 writes/s']],
+  ['basics/learner', ['cp-4 was added', 'cp-4 was promoted']],
 ])('%s yields the entries %j, with each event in one of them', async (name, texts) => {
   const { latest } = await replayFixture(name);
   expect(listTimeline(latest).map(({ text }) => text)).toEqual(texts.map((text) => expect.stringContaining(text)));

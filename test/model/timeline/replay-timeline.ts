@@ -9,7 +9,7 @@ import type { ClusterView } from '../../../src/model/view/view.ts';
 /** Replays a recording from test/fixtures into a new monitor. */
 export async function replayFixture(name: string, transform = (sample: ClusterSample) => sample): Promise<Monitor> {
   const monitor = createMonitor({ windowSeconds: 60 });
-  for await (const sample of readSamples(join(import.meta.dirname, `../../fixtures/${name}.ndjson.gz`)))
+  for await (const sample of readSamples(join(import.meta.dirname, `../../fixtures/recordings/${name}.ndjson.gz`)))
     monitor.push(transform(sample));
   return monitor;
 }

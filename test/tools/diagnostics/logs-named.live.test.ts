@@ -64,7 +64,7 @@ describe('a bundle', () => {
 test.each([
   [snapshot, 'a is not a log: it is a database or a snapshot: etcdoc inspect a'],
   [
-    readFileSync(new URL('../../fixtures/recordings/slow-disk-and-power-off.ndjson.gz', import.meta.url)),
+    readFileSync(new URL('../../fixtures/recordings/basics/slow-disk-and-power-off.ndjson.gz', import.meta.url)),
     'a is not a log: it is a recording: etcdoc top --replay a',
   ],
   [picture, 'a is not a log: it is an image'],

@@ -9,7 +9,7 @@ import { writersDiagnostic } from '../../../src/tools/diagnostics/writers.ts';
 
 test('answers at once with the writers that the screen already shows', async () => {
   const monitor = createMonitor(screenOptions);
-  for await (const sample of readSamples('test/fixtures/gallery/runaway.ndjson.gz')) monitor.push(sample);
+  for await (const sample of readSamples('test/fixtures/recordings/faults/runaway.ndjson.gz')) monitor.push(sample);
   const context = { view: monitor.latest, confirmed: false } as DiagnosticContext;
   expect(await (writersDiagnostic.run(context) as AsyncGenerator).next()).toMatchObject({
     done: true,

@@ -103,7 +103,9 @@ describe('other input', async () => {
     .map((host) => `http://10.0.0.${host}:2379 is healthy: successfully committed proposal: took = 2ms\n`)
     .join('');
   const zeroSecondLine = (text: string) => text.replace(/(?<=\n).*\n/, (line) => '\0'.repeat(line.length));
-  const lines = gunzipSync(readFileSync(new URL('../../fixtures/recordings/healthy-3.ndjson.gz', import.meta.url)))
+  const lines = gunzipSync(
+    readFileSync(new URL('../../fixtures/recordings/basics/healthy-3.ndjson.gz', import.meta.url)),
+  )
     .toString()
     .split(/(?<=\n)/);
   const recording = lines.slice(0, 16).join('');

@@ -164,7 +164,7 @@ test.each<[string, Buffer | string]>([
   ['a YAML document', '# etcd\nname: cp-1\ndata-dir: /var/lib/etcd\n'],
   ['a log', readFileSync('test/fixtures/files/04-json-utf16.log')],
   ['a log', readFileSync('test/fixtures/files/04-json.log.gz').subarray(0, -20)],
-  ['an etcdoc recording', readFileSync('test/fixtures/recordings/slow-disk-and-power-off.ndjson.gz')],
+  ['an etcdoc recording', readFileSync('test/fixtures/recordings/basics/slow-disk-and-power-off.ndjson.gz')],
   ['an HTML page', '<!DOCTYPE html>\n<title>403</title>'],
   ['a certificate', '-----BEGIN CERTIFICATE-----\nMIIB\n'],
   ['SQLite', 'SQLite format 3\0'],

@@ -4,7 +4,7 @@ import { replayUntil } from '../replay/replay.ts';
 import { drawChart } from './drawn-chart.ts';
 
 test("each follower has a strip, as measured by a real cluster's leader", async () => {
-  const monitor = await replayUntil('../incidents/slow-network', 120);
+  const monitor = await replayUntil('../faults/slow-network', 120);
   const shown = monitor.latest ?? makePaneView([]);
   const { id = '', name } = shown.leader;
   const followers = shown.members.filter((one) => one.id !== id);

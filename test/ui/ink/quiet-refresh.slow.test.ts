@@ -35,7 +35,7 @@ test('a refresh of a quiet cluster at 80x24 takes fewer than 800 bytes', async (
     patchConsole: false,
   });
   const refreshes: number[] = [];
-  for await (const sample of readSamples('test/fixtures/recordings/healthy-3.ndjson.gz')) {
+  for await (const sample of readSamples('test/fixtures/recordings/basics/healthy-3.ndjson.gz')) {
     const before = bytes;
     monitor.push(sample);
     tick();

@@ -6,7 +6,7 @@ import { makeScreen } from '../make-screen.ts';
 
 let monitor: Monitor;
 beforeAll(async () => {
-  monitor = await replayFixture('kubernetes/node-maintenance');
+  monitor = await replayFixture('maintenance/node-maintenance');
 });
 
 /** Opens the event log, and returns a function that presses keys and returns the screen. */

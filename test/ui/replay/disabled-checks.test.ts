@@ -9,7 +9,7 @@ test('a member that is marked for a disabled check is explained on the screen, i
   const thresholds = { checks: { 'wal-fsync-p99': false, 'backend-commit-p99': false } } as const;
   const monitor = createMonitor({ ...screenOptions, thresholds });
   const findSlow = () => monitor.latest?.members.find(({ readings }) => readings.walFsyncP99.level === 'warning');
-  for await (const sample of readSamples('test/fixtures/incidents/slow-disk-follower.ndjson.gz')) {
+  for await (const sample of readSamples('test/fixtures/recordings/faults/slow-disk-follower.ndjson.gz')) {
     monitor.push(sample);
     if (findSlow()) break;
   }

@@ -4,7 +4,7 @@ import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import { renderReplayScreen } from './replay.ts';
 
-const recording = join(import.meta.dirname, '../../fixtures/kubernetes/maintenance-hour.ndjson.gz');
+const recording = join(import.meta.dirname, '../../fixtures/recordings/maintenance/maintenance-hour.ndjson.gz');
 const time = (clock: string) => Date.parse(`2026-12-17T${clock}:00Z`);
 
 /** Five minutes of an idle, real Kubernetes cluster at 80x24, with one frame every two seconds. */

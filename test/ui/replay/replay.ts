@@ -7,7 +7,7 @@ import { renderScreenText } from '../../../src/ui/dashboard.tsx';
 import { buildFrame } from '../../../src/ui/frame.ts';
 import { initialState, type UiState } from '../../../src/ui/state.ts';
 
-const recordings = join(import.meta.dirname, '../../fixtures/recordings');
+const recordings = join(import.meta.dirname, '../../fixtures/recordings/basics');
 
 /** Replays the first `seconds` of a recording into a new monitor at full speed. `names` renames members. */
 export async function replayUntil(

@@ -19,7 +19,7 @@ import {
 async function replayViews(name: string): Promise<ClusterView[]> {
   const monitor = createMonitor({ windowSeconds: 5 });
   const views: ClusterView[] = [];
-  const file = join(import.meta.dirname, `../../../fixtures/incidents/${name}.ndjson.gz`);
+  const file = join(import.meta.dirname, `../../../fixtures/recordings/faults/${name}.ndjson.gz`);
   for await (const sample of readSamples(file)) views.push(monitor.push(sample));
   return views;
 }
@@ -170,7 +170,7 @@ test.each<OnlyCauseCase>([
   expectOnlyCause(simulateView(seconds, plans), wanted),
 );
 
-const file = join(import.meta.dirname, '../../../fixtures/incidents/partition-healed.ndjson.gz');
+const file = join(import.meta.dirname, '../../../fixtures/recordings/faults/partition-healed.ndjson.gz');
 
 test('the cluster is healthy within seconds after a partition heals', async () => {
   const monitor = createMonitor({ windowSeconds: 5 });

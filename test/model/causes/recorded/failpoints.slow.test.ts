@@ -4,7 +4,7 @@ import { watchSamples } from '../../../../lab/samples/watch-recording.ts';
 import { readSamples } from '../../../../src/collector/recording/read-samples.ts';
 import { getDiagnosis } from '../../../../src/model/summary/diagnosis.ts';
 
-const run = 'test/fixtures/oracle-wider/failpoints';
+const run = 'test/fixtures/recordings/compound-faults/failpoints';
 const { faults } = readTruth(run);
 const { views } = await watchSamples(readSamples(`${run}/${runFiles.recording}`), 'screen');
 

@@ -18,7 +18,7 @@ describe.each(incidents)('the recorded incident $name', ({ name, expected }) => 
   let samples: readonly ClusterSample[] = [];
   let onScreen: WatchResult | undefined;
   beforeAll(async () => {
-    const file = join(import.meta.dirname, `../../../fixtures/incidents/${name}.ndjson.gz`);
+    const file = join(import.meta.dirname, `../../../fixtures/recordings/faults/${name}.ndjson.gz`);
     samples = await Array.fromAsync(readSamples(file));
     onScreen = await watchSamples(samples, 'screen', expected.thresholds);
   });

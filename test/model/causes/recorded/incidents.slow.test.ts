@@ -7,8 +7,8 @@ import { readSamples } from '../../../../src/collector/recording/read-samples.ts
 import { createMonitor } from '../../../../src/model/monitor.ts';
 import type { Cause } from '../../../../src/model/view/cause.ts';
 
-const fixtures = join(import.meta.dirname, '../../../fixtures');
-const recorded = new Set(readdirSync(join(fixtures, 'incidents')));
+const fixtures = join(import.meta.dirname, '../../../fixtures/recordings');
+const recorded = new Set(readdirSync(join(fixtures, 'faults')));
 
 /** Every cause that appears at any point in a recording of a real cluster. */
 async function replayCauses(name: string): Promise<Cause[]> {
@@ -18,7 +18,7 @@ async function replayCauses(name: string): Promise<Cause[]> {
     thresholds: { metrics: { walFsyncP99: { warning: 0.06 }, backendCommitP99: { warning: 0.1 } } },
   });
   const causes: Cause[] = [];
-  for await (const sample of readSamples(join(fixtures, 'recordings', `${name}.ndjson.gz`)))
+  for await (const sample of readSamples(join(fixtures, 'basics', `${name}.ndjson.gz`)))
     causes.push(...monitor.push(sample).causes);
   return causes;
 }
@@ -54,21 +54,21 @@ test.each([
   ['near-quota', ['warning quota-soon']],
 ])('in %s a few slow writes of the underlying disk are not an additional cause', async (name, wanted) => {
   const monitor = createMonitor({ windowSeconds: 60 });
-  for await (const sample of takeUntilRecovery(readSamples(join(fixtures, 'incidents', `${name}.ndjson.gz`))))
+  for await (const sample of takeUntilRecovery(readSamples(join(fixtures, 'faults', `${name}.ndjson.gz`))))
     monitor.push(sample);
   expect(monitor.latest?.causes.map(({ severity, cause }) => `${severity} ${cause}`)).toEqual(wanted);
 });
 
 describe('the recorded incident', () => {
   test('fixtures are complete, with enough of both kinds', () => {
-    expect([...recorded].sort()).toEqual(incidents.map(({ name }) => `${name}.ndjson.gz`).sort());
+    expect(incidents.filter(({ name }) => !recorded.has(`${name}.ndjson.gz`))).toEqual([]);
     expect(incidents.filter(({ expected }) => expected.cause !== undefined).length).toBeGreaterThanOrEqual(16);
     expect(incidents.filter(({ expected }) => expected.cause === undefined).length).toBeGreaterThanOrEqual(8);
   });
   test.each(incidents)('$name: $expected.cause', async ({ name, expected }) => {
     const evidence = new Set<string>();
     const watched = createCauseTracker(expected);
-    for await (const sample of takeUntilRecovery(readSamples(join(fixtures, 'incidents', `${name}.ndjson.gz`)))) {
+    for await (const sample of takeUntilRecovery(readSamples(join(fixtures, 'faults', `${name}.ndjson.gz`)))) {
       watched.push(sample);
       for (const named of watched.latest()?.causes ?? [])
         if (named.cause === expected.cause) for (const item of named.evidence) evidence.add(item);
@@ -81,7 +81,7 @@ describe('the recorded incident', () => {
 test('large reads stay the cause between two slow lists', async () => {
   const monitor = createMonitor({ windowSeconds: 60 });
   let timeline = '';
-  for await (const sample of readSamples(join(fixtures, 'incidents/large-reads.ndjson.gz')))
+  for await (const sample of readSamples(join(fixtures, 'faults/large-reads.ndjson.gz')))
     timeline += monitor.push(sample).causes.some(({ cause }) => cause === 'overload') ? '#' : '.';
   expect(timeline).toMatch(/^\.+#{10,}\.+$/);
 });

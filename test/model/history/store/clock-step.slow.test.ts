@@ -49,7 +49,8 @@ const withExactTimes = (sample: ClusterSample): ClusterSample => ({
 test.each(['reboots', 'crash', 'lost-quorum', 'partition-healed', 'flapping-leader'])(
   'a clock step changes neither the screen nor the report: %s',
   async (name) => {
-    const source = name === 'reboots' ? simulateReboots(320) : readSamples(`test/fixtures/incidents/${name}.ndjson.gz`);
+    const source =
+      name === 'reboots' ? simulateReboots(320) : readSamples(`test/fixtures/recordings/faults/${name}.ndjson.gz`);
     const samples = await Array.fromAsync(source, withExactTimes);
     const random = createSeededRandom(seed, name);
     for (const ms of [3_600_000, -600_000]) {

@@ -6,7 +6,7 @@ import { SampleStore } from '../../../../src/model/history/store/sample-store.ts
 import { createMonitor } from '../../../../src/model/monitor.ts';
 
 test('real samples are read back unchanged after they were packed', async () => {
-  const samples = await Array.fromAsync(readSamples('test/fixtures/kubernetes/node-maintenance.ndjson.gz'));
+  const samples = await Array.fromAsync(readSamples('test/fixtures/recordings/maintenance/node-maintenance.ndjson.gz'));
   const store = new SampleStore();
   const stored = [...samples, ...samples].map((sample) => store.add(sample));
   expect(stored.filter(({ sample }) => sample === undefined).length).toBeGreaterThan(samples.length);

@@ -7,8 +7,12 @@ import { formatStep } from '../../../../src/model/core/step.ts';
 import { getDiagnosis } from '../../../../src/model/summary/diagnosis.ts';
 
 const replay = async (name: string) =>
-  (await watchSamples(readSamples(join(import.meta.dirname, `../../../fixtures/troubles/${name}.ndjson.gz`)), 'screen'))
-    .views;
+  (
+    await watchSamples(
+      readSamples(join(import.meta.dirname, `../../../fixtures/recordings/faults/${name}.ndjson.gz`)),
+      'screen',
+    )
+  ).views;
 
 test.each([
   ['defrag-by-cron', /is being defragmented/, /^Wait for it/, /NO WRITES|client port|MTU/],

@@ -30,7 +30,9 @@ const replays = {} as Record<(typeof names)[number], ReturnType<typeof replay>>;
 
 beforeAll(async () => {
   for (const name of names) {
-    recordings[name] = await Array.fromAsync(readSamples(`test/fixtures/rehearsal/${name}.ndjson.gz`));
+    recordings[name] = await Array.fromAsync(
+      readSamples(`test/fixtures/recordings/maintenance/patch-upgrade-${name}.ndjson.gz`),
+    );
     replays[name] = replay(recordings[name]);
   }
 });
@@ -62,7 +64,7 @@ test.each(names)('%s shows the reviewed first two lines', async (name) => {
   const changes = replays[name].screens
     .filter(({ lines }, index, all) => maskNumbers(lines) !== maskNumbers(all[index - 1]?.lines))
     .map((screen) => `${formatUtcTime(screen.at)} ${screen.lines}\n`);
-  await expect(changes.join('')).toMatchFileSnapshot(`goldens/rehearsal-${name}.txt`);
+  await expect(changes.join('')).toMatchFileSnapshot(`goldens/patch-upgrade-${name}.txt`);
 });
 
 describe('the patch upgrade', () => {
