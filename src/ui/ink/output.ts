@@ -77,9 +77,7 @@ function placeText(rows: Piece[][], { x, y: top, text, transformers }: Write, cl
     const y = top + index;
     if (clips.some((clip) => y < (clip.y1 ?? y) || y >= (clip.y2 ?? y + 1))) continue;
     const styled = transformers.reduce((changed, transform) => transform(changed, index), line.text);
-    // `Lines` has placeholders of one cell below its first line.
-    const width = index === 0 || styled === line.text ? line.width : (measureCached(styled).lines[0]?.width ?? 0);
-    const end = x + width;
+    const end = x + line.width;
     if (x < 0 || clips.some((clip) => x < (clip.x1 ?? x) || end > (clip.x2 ?? end))) return false;
     if (!insertPiece(rows[y], { x, end, text: styled })) return false;
   }
