@@ -1,8 +1,12 @@
-import { readdirSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { build } from 'esbuild';
 import { expect, test } from 'vitest';
 import lock from '../../package-lock.json' with { type: 'json' };
-import { dependencyPatches, listVersionMismatches } from '../../scripts/build/dependency-patches.ts';
+import {
+  dependencyPatches,
+  listUnmatchedPatches,
+  listVersionMismatches,
+} from '../../scripts/build/dependency-patches.ts';
 import { programOptions } from '../../scripts/build/program-options.ts';
 import { listBundledPackages } from '../../scripts/build/third-party-notices.ts';
 import workspace from '../../scripts/bundled/package.json' with { type: 'json' };
@@ -42,6 +46,15 @@ test.each(dependencyPatches)('an update of $name is reported until its patch is 
   expect(listVersionMismatches((name) => versions.get(name) ?? '')).toEqual([
     expect.stringContaining(`${updated.name} 99.0.0 is installed`),
   ]);
+});
+
+test.each(dependencyPatches)('the patch of $name is reported if it no longer matches', ({ name, matches }) => {
+  const read = (path: string) => readFileSync(new URL(`../../node_modules/${path}`, import.meta.url), 'utf8');
+  expect(matches).not.toEqual([]);
+  for (const [file, text] of matches) {
+    const readChanged = (path: string) => (path === `${name}/${file}` ? read(path).replaceAll(text, '') : read(path));
+    expect(listUnmatchedPatches(readChanged)).toEqual([expect.stringContaining(`${file} does not contain ${text}`)]);
+  }
 });
 
 test('every file in patches/ has a version check', () => {
