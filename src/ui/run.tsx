@@ -20,8 +20,6 @@ export type RunScreenOptions = {
   readonly state?: Partial<UiState> | undefined;
 };
 
-const eraseScreen = '\u001b[H\u001b[2J';
-
 /** Only the exit waits for the terminal's reply. The first frame does not. */
 const queryTimeoutMs = 500;
 
@@ -44,11 +42,7 @@ export async function runScreen(host: Host, options: RunScreenOptions): Promise<
     query = { done: promise, finish };
     stdout.write(backgroundQuery);
   };
-  const repaint = () => {
-    instance.clear();
-    if (options.alternateScreen) stdout.write(eraseScreen);
-    screen.repaint();
-  };
+  const repaint = () => screen.repaint();
   const suspension = createSuspension(host, () => app, repaint);
   const screen = createScreen(host, {
     display: options.display,
@@ -96,7 +90,14 @@ export async function runScreen(host: Host, options: RunScreenOptions): Promise<
   const onRawMode = options.queriesBackground ? queryBackground : undefined;
   const instance = render(
     <ScreenBoundary>
-      <App screen={screen} readsKeys={options.readsKeys} onStart={onStart} onResize={onResize} onRawMode={onRawMode} />
+      <App
+        screen={screen}
+        readsKeys={options.readsKeys}
+        alternateScreen={options.alternateScreen}
+        onStart={onStart}
+        onResize={onResize}
+        onRawMode={onRawMode}
+      />
     </ScreenBoundary>,
     {
       ...(stdin && { stdin: filterStream(stdin, filter) }),

@@ -17,7 +17,7 @@ export type InputHandlers = {
 export const backgroundQuery = '\u001b]11;?\u001b\\\u001b[c';
 
 const esc = '\u001b';
-const colorReply = new RegExp(`${esc}\\]11;([^\u0007${esc}]*)(?:\u0007|${esc}\\\\)`, 'g');
+const colorReply = new RegExp(`${esc}\\]11;([^\u0003\u0007${esc}]*)(?:\u0007|${esc}\\\\)`, 'g');
 const partialReply = new RegExp(`${esc}\\](?:1(?:1(?:;[a-z:/\\d]{0,32}${esc}?)?)?)?$`, 'i');
 const attributesReply = new RegExp(`${esc}\\[\\?[\\d;]*c`);
 
@@ -45,8 +45,22 @@ export function createInputFilter({ onBackground, onKey, onQueryDone }: InputHan
     });
     if (attributesReply.test(input)) onQueryDone();
     pending = partialReply.exec(input)?.[0] ?? '';
-    return input.slice(0, input.length - pending.length);
+    return isolateInterrupts(input.slice(0, input.length - pending.length));
   };
+}
+
+const interrupt = '\u0003';
+const pasteEnd = `${esc}[201~`;
+
+/**
+ * Ends any open paste or escape sequence before Ctrl-C, which Ink would otherwise take as a part of it. The rest of the
+ * chunk is dropped, because it can be pasted text. Within a paste that ends in this chunk, Ctrl-C stays text.
+ */
+function isolateInterrupts(input: string): string {
+  const first = input.indexOf(interrupt, input.lastIndexOf(pasteEnd));
+  if (first < 0) return input;
+  const interrupts = [...input.slice(first)].filter((character) => character === interrupt);
+  return input.slice(0, first) + pasteEnd + interrupts.join('');
 }
 
 /** Returns `stdin` with a filter on what Ink reads from it. */
