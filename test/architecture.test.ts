@@ -35,7 +35,7 @@ const formatViolations = (violations: readonly Violation[]) =>
   violations.map(({ path, problem }) => `${path}: ${problem}`);
 
 /** Only the files that print a diagnostic's result need its table. */
-const tableRenderers = ['src/report/diagnostic-report.ts', 'src/ui/overlays/diagnostics.ts'];
+const tableRenderers = ['src/report/diagnostic-report.ts', 'src/ui/overlays/diagnostic-run.ts'];
 
 /** Callers of a diagnostic read its typed `data`. */
 function findUntypedResultUses(sources: Sources): Violation[] {

@@ -3,7 +3,7 @@ import { createProgram } from '../../src/cli/command-line.ts';
 import { describeOption } from '../../src/cli/options/help.ts';
 import { type DiagnosticEntry, type DiagnosticPage, formatDiagnosticUsage } from '../../src/model/core/diagnostic.ts';
 import { diagnosticEntries } from '../../src/tools/diagnostics/diagnostics.ts';
-import { diagnosticLetters } from '../../src/ui/keys/keymap.ts';
+import { diagnosticLetters } from '../../src/ui/overlays/diagnostics-menu.ts';
 import {
   code,
   codeList,

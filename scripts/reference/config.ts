@@ -17,7 +17,7 @@ import { type OutputKey, outputDefinitions, outputIds } from '../../src/daemon/o
 import { daemonFields, daemonSettings, toSettingName } from '../../src/daemon/state/settings.ts';
 import { chartIds } from '../../src/model/core/traits.ts';
 import { metricIds, metricRegistry } from '../../src/model/metrics/registry.ts';
-import { columnIds, paneIds, type ViewKey, viewKeys, viewOptions } from '../../src/model/view/view-options.ts';
+import { columnIds, paneSettings, type ViewKey, viewKeys, viewOptions } from '../../src/model/view/view-options.ts';
 import { units } from '../../src/util/format.ts';
 import {
   code,
@@ -63,7 +63,7 @@ export const configBlocks: PageBlocks = {
       renderTable(['Config key', 'Default', 'Values', 'Description'], viewKeys.map(renderViewRow)),
       wrapParagraph(`Columns: ${codeList(columnIds)}.`),
       wrapParagraph(`Charts: ${codeList(chartIds)}.`),
-      wrapParagraph(`Panes: ${codeList(paneIds)}.`),
+      wrapParagraph(`Panes: ${codeList(paneSettings)}.`),
     ]),
   'legacy-settings': () =>
     renderTable(
@@ -122,7 +122,7 @@ const namedLists: Readonly<Record<string, readonly string[]>> = {
   metric: metricIds,
   column: columnIds,
   chart: chartIds,
-  pane: paneIds,
+  pane: paneSettings,
 };
 
 function describeViewValues(key: ViewKey): string {

@@ -1,12 +1,13 @@
+import { toPaneSetting } from '../../src/model/view/view-options.ts';
 import { listKeyHelp } from '../../src/ui/keys/keymap.ts';
-import { panes } from '../../src/ui/pane.ts';
 import { capitalize } from '../../src/util/strings.ts';
 import { code, codeList, joinParts, type PageBlocks, renderTable, toMarkdown } from './markdown.ts';
+import { keymap, paneList } from './screen-records.ts';
 
 export const keyBlocks: PageBlocks = {
   keys: () =>
     joinParts(
-      [...Map.groupBy(listKeyHelp(), ({ group }) => group)].flatMap(([group, bindings]) => [
+      [...Map.groupBy(listKeyHelp(keymap), ({ group }) => group)].flatMap(([group, bindings]) => [
         `## ${capitalize(group)}`,
         renderTable(
           ['Keys', 'Action'],
@@ -17,6 +18,6 @@ export const keyBlocks: PageBlocks = {
   digits: () =>
     renderTable(
       ['Digit', 'Pane', 'Name under `view.panes`'],
-      panes.map(({ digit, title, id }) => [code(digit), title, code(id)]),
+      paneList.flatMap(({ digit, title, id }) => (digit ? [[code(digit), title, code(toPaneSetting(id))]] : [])),
     ),
 };

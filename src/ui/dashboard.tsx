@@ -1,9 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import { Box, renderToString } from 'ink';
 import { Fragment, type ReactElement } from 'react';
-import type { ReaderSource } from '../model/view/readers.ts';
-import { blankView } from '../model/view/view.ts';
-import { Chart } from './charts/chart.tsx';
+import type { PaneId } from '../model/view/view-options.ts';
 import { selectTimeAxis, TimeAxis } from './charts/time-axis.tsx';
 import { Pane } from './error-boundaries.tsx';
 import { createPaneContext, type Frame } from './frame.ts';
@@ -11,21 +9,11 @@ import { DemoBanner } from './header/demo-banner.tsx';
 import { Header, selectHeader } from './header/header.tsx';
 import { Connecting, Status } from './header/status.tsx';
 import { countFooterRows, hasFooter, type Layout } from './layout.ts';
-import { Members, selectMembers } from './members/members.tsx';
-import { Overlay } from './overlays/overlays.tsx';
-import type { PaneContext } from './pane.ts';
-import { Alerts, selectAlerts } from './panes/alerts.tsx';
-import { Cluster, selectCluster } from './panes/cluster.tsx';
-import { Endpoints, selectEndpoints } from './panes/endpoints.tsx';
-import { Events, selectEvents } from './panes/events.tsx';
 import { Footer, selectFooter } from './panes/footer.tsx';
-import { Leaders, selectLeaders } from './panes/leaders.tsx';
-import { MaintenancePane, selectMaintenance } from './panes/maintenance.tsx';
-import { countReaderRows, Readers, selectReaders } from './panes/readers.tsx';
-import { countWriterRows, selectWriters, Writers } from './panes/writers.tsx';
+import type { OverlayProps } from './records.ts';
+import { getOpenOverlay, panes } from './registry.ts';
 import { gutter, type Stack } from './stacks.ts';
-import type { PaneId } from './state.ts';
-import { blankLine } from './widgets/lines.tsx';
+import { blankLine, Lines } from './widgets/lines.tsx';
 
 type FrameProps = { readonly frame: Frame };
 
@@ -67,10 +55,9 @@ function Panes({ frame }: FrameProps): ReactElement {
 }
 
 function Body({ frame, layout }: FrameProps & { readonly layout: Layout }): ReactElement {
-  const { host, columns, view = blankView } = frame;
+  const { host, columns } = frame;
   if (frame.view === undefined && layout.overlay === 0) return <Connecting frame={frame} maxRows={frame.rows - 1} />;
   const area = (rows: number) => createPaneContext(frame, columns, rows);
-  const showsCharts = layout.stacks.some(hasCharts);
   return (
     <>
       <Pane name="header" context={area(layout.header)}>
@@ -82,19 +69,9 @@ function Body({ frame, layout }: FrameProps & { readonly layout: Layout }): Reac
           )
         }
       </Pane>
-      <Pane name="members" context={area(layout.table)}>
-        {(context) =>
-          view.members.length > 0 ? (
-            <Members {...selectMembers(context)} />
-          ) : (
-            <Endpoints {...selectEndpoints(context, host)} />
-          )
-        }
-      </Pane>
+      <PaneSlot id="members" frame={frame} columns={columns} rows={layout.table} />
       <Box flexDirection="column" marginTop={layout.tableGap} marginBottom={layout.alertsGap}>
-        <Pane name="alerts" context={area(layout.alerts)}>
-          {(context) => <Alerts {...selectAlerts(context, !showsCharts)} />}
-        </Pane>
+        <PaneSlot id="advice" frame={frame} columns={columns} rows={layout.alerts} />
         <Pane name={frame.state.overlay.kind} context={area(layout.overlay)}>
           {(context) => <Overlay {...context} host={host} />}
         </Pane>
@@ -116,9 +93,7 @@ function PaneStack({ frame, stack: { columns, slots } }: FrameProps & { readonly
       {slots.map(({ pane, rows, hasAxis }, index) => (
         <Fragment key={pane}>
           {index > 0 && blankLine}
-          <Pane name={pane} context={createPaneContext(frame, columns, rows)}>
-            {(context) => renderPane(pane, context, frame)}
-          </Pane>
+          <PaneSlot id={pane} frame={frame} columns={columns} rows={rows} />
           {hasAxis && (
             <Pane name="time axis" context={createPaneContext(frame, columns, 1)}>
               {(context) => <TimeAxis {...selectTimeAxis(context)} />}
@@ -130,44 +105,22 @@ function PaneStack({ frame, stack: { columns, slots } }: FrameProps & { readonly
   );
 }
 
-function renderPane(pane: PaneId, context: PaneContext, { needs, figures, host }: Frame): ReactElement | undefined {
-  switch (pane) {
-    case 'cluster':
-      return <Cluster {...selectCluster(context, figures)} />;
-    case 'events':
-      return <Events {...selectEvents(context)} />;
-    case 'writers':
-      return context.state.zoomed ? (
-        renderWritersAndReaders(context, host.readers())
-      ) : (
-        <Writers {...selectWriters(context)} />
-      );
-    case 'may':
-      return <MaintenancePane {...selectMaintenance(context)} />;
-    case 'leaders':
-      return <Leaders {...selectLeaders(context)} />;
-    default: {
-      const placed = needs.charts.find((chart) => chart.pane === pane);
-      return placed && <Chart context={context} placed={placed} />;
-    }
-  }
-}
+type PaneSlotProps = FrameProps & { readonly id: PaneId; readonly columns: number; readonly rows: number };
 
-/** Each list gets half of the rows, and those that the other one does not need. */
-function renderWritersAndReaders(context: PaneContext, sources: readonly ReaderSource[]): ReactElement {
-  const { rows } = context;
-  const readerRows = Math.min(
-    countReaderRows(sources),
-    Math.max(Math.ceil(rows / 2), rows - 1 - countWriterRows(context)),
-  );
-  if (sources.length === 0 || rows < minRowsForReaders) return <Writers {...selectWriters(context)} />;
+function PaneSlot({ id, frame, columns, rows }: PaneSlotProps): ReactElement {
+  const { host, needs, layout } = frame;
+  const inputs = { id, host, charts: needs.charts, showsCharts: layout?.stacks.some(hasCharts) === true };
   return (
-    <>
-      <Writers {...selectWriters({ ...context, rows: Math.min(countWriterRows(context), rows - 1 - readerRows) })} />
-      {blankLine}
-      <Readers {...selectReaders({ ...context, rows: readerRows }, sources)} />
-    </>
+    <Pane name={panes[id].title} context={createPaneContext(frame, columns, rows)}>
+      {(context) => panes[id].render(context, inputs)}
+    </Pane>
   );
 }
 
-const minRowsForReaders = 8;
+/** The open overlay. It is not memoized, because overlays also read from the host. */
+function Overlay(props: OverlayProps): ReactElement | undefined {
+  const open = getOpenOverlay(props.state);
+  if (open === undefined) return undefined;
+  const area = open.record.alwaysShowsRed ? { ...props, display: { ...props.display, showsRed: true } } : props;
+  return <Lines area={area} lines={open.record.draw(props, open.overlay)} />;
+}

@@ -5,20 +5,32 @@ import { blankView, type ClusterView } from '../model/view/view.ts';
 import { placeCharts } from './charts/charts.ts';
 import { type FrameFacts, isStale } from './header/freshness.ts';
 import type { Host } from './host.ts';
-import { computeLayout, type LayoutNeeds } from './layout.ts';
+import type { KeyContext } from './keys/key.ts';
+import { computeLayout, type Layout, type LayoutNeeds } from './layout.ts';
 import type { Display, PaneContext } from './pane.ts';
 import { countAlertRows } from './panes/alerts.tsx';
-import { listClusterFigures } from './panes/cluster.tsx';
 import { countEndpointRows } from './panes/endpoints.tsx';
-import { countMaintenanceRows } from './panes/maintenance.tsx';
-import { getWritersPriority } from './panes/writers.tsx';
-import { getSideColumns } from './stacks.ts';
+import { getOpenOverlay, stackedPanes } from './registry.ts';
 import type { UiState } from './state.ts';
 
 /** Everything that one frame is drawn from. The same frame always looks the same. */
-export type Frame = ReturnType<typeof buildFrame> & Pick<PaneContext, 'onScrolled'>;
+export type Frame = KeyContext & {
+  readonly facts: FrameFacts;
+  /** The context of a pane that has the whole screen. */
+  readonly context: PaneContext;
+  readonly needs: LayoutNeeds;
+  /** Undefined if only a status line fits. */
+  readonly layout: Layout | undefined;
+  readonly onScrolled?: PaneContext['onScrolled'];
+};
 
-export function buildFrame(host: Host, state: UiState, terminal: Display, columns: number, terminalRows: number) {
+export function buildFrame(
+  host: Host,
+  state: UiState,
+  terminal: Display,
+  columns: number,
+  terminalRows: number,
+): Frame {
   const { monitor } = host;
   // The banner of the demo takes the first row.
   const rows = host.getDemoCaption ? terminalRows - 1 : terminalRows;
@@ -49,20 +61,25 @@ export function buildFrame(host: Host, state: UiState, terminal: Display, column
     canAct: host.actionsDisabledReason === undefined,
   };
   const hasMembers = shown.members.length > 0;
-  const figures = listClusterFigures(shown);
   const needs: LayoutNeeds = {
     members: hasMembers ? Math.min(shown.members.length, maxMemberRows) : countEndpointRows(context, host),
     hasProceedLine: diagnosis.goOn !== undefined,
     alerts: countAlertRows(context),
     charts: hasMembers ? placeCharts(shown, diagnosis, state) : [],
-    maintenance: countMaintenanceRows({ ...context, columns: getSideColumns(columns) }),
-    writers: getWritersPriority(context),
-    writerCount: new Set(shown.writes?.writers.map(({ writer, resource }) => writer ?? resource)).size,
-    figures: figures.length,
-    isCalm: diagnosis.do.length === 0 && diagnosis.badge.label !== 'MAINTENANCE',
+    overlay: measureOverlay(state),
+    requestRows: (stack) =>
+      stackedPanes.flatMap(({ id, requestRows }) =>
+        requestRows(context, stack).map((request) => ({ ...request, pane: id })),
+      ),
   };
   const layout = computeLayout(columns, rows, needs, state);
-  return { view, diagnosis, state, facts, columns, rows, display, context, figures, needs, layout, host };
+  return { view, diagnosis, state, facts, columns, rows, display, context, needs, layout, host };
+}
+
+function measureOverlay(state: UiState): LayoutNeeds['overlay'] {
+  const open = getOpenOverlay(state);
+  if (open === undefined) return 'none';
+  return open.record.showsMembers?.(open.overlay) ? 'belowTable' : 'full';
 }
 
 /** With more members, the table scrolls. */

@@ -1,7 +1,8 @@
+import type { PaneId } from '../model/view/view-options.ts';
 import { measureWidth } from '../text/width.ts';
 import { clamp } from '../util/math.ts';
 import { layOutStacks, type Stack, type StackNeeds } from './stacks.ts';
-import { getOpenPrompt, type PaneId, type UiState } from './state.ts';
+import type { UiState } from './state.ts';
 
 /** The rows of each part of the screen, from the top. The footer takes the rest. */
 export type Layout = {
@@ -22,6 +23,8 @@ export type Layout = {
 export type LayoutNeeds = StackNeeds & {
   /** Whether the header has the line that says whether a maintenance can proceed. */
   readonly hasProceedLine: boolean;
+  /** How much of the screen the open overlay takes. */
+  readonly overlay: 'none' | 'belowTable' | 'full';
   /** `min` holds the first step, `compact` all advice, and `full` also one line per breach. */
   readonly alerts: { readonly min: number; readonly compact: number; readonly full: number };
 };
@@ -37,26 +40,25 @@ export const minKeyColumns = 'Esc back   q quit'.length;
 
 /** A message that leaves no room for keys gets its own row. */
 export const countFooterRows = (state: UiState, columns: number): number =>
-  state.message && !getOpenPrompt(state) && measureWidth(state.message.text) + 2 + minKeyColumns > columns ? 2 : 1;
+  state.message && !state.prompt && measureWidth(state.message.text) + 2 + minKeyColumns > columns ? 2 : 1;
 
-const minDiagnosticRows = 4;
+const minOverlayRows = 4;
 
 /**
  * Allocates rows to the header, the table and the first advice step, then to the other advice, the events and the
  * charts. The table starts on the same line in every state. Returns undefined if only a status line fits.
  */
 export function computeLayout(columns: number, rows: number, needs: LayoutNeeds, state: UiState): Layout | undefined {
-  const { overlay } = state;
-  const hasOverlay = overlay.kind !== 'none' && overlay.kind !== 'prompt';
+  const hasOverlay = needs.overlay !== 'none';
   const isSmall = columns < minSize.columns || rows < minSize.rows;
   if (isSmall && !(hasFooter(columns, rows) && (hasOverlay || state.zoomed))) return undefined;
   const header = isSmall ? 1 : (state.hasFullHeader ? 2 : 1) + Number(needs.hasProceedLine) + Number(rows >= 12);
   const body = rows - header - countFooterRows(state, columns);
   const empty: Layout = { header, table: 0, tableGap: 0, alerts: 0, alertsGap: 0, overlay: 0, stacks: [] };
 
-  if (overlay.kind === 'diagnostic' && overlay.question === undefined && !isSmall) {
-    const table = fitTable(needs, body - minDiagnosticRows);
-    const tableGap = Number(body - table > 2 * minDiagnosticRows);
+  if (needs.overlay === 'belowTable' && !isSmall) {
+    const table = fitTable(needs, body - minOverlayRows);
+    const tableGap = Number(body - table > 2 * minOverlayRows);
     return { ...empty, table, tableGap, overlay: body - table - tableGap };
   }
   if (hasOverlay) return { ...empty, overlay: body };
@@ -82,13 +84,13 @@ function layOutPanes(columns: number, rows: number, body: number, needs: LayoutN
   return { table, tableGap, alerts, alertsGap, stacks: layOutStacks(columns, rest, needs, state) };
 }
 
-/** In Tab order. The Cluster block has nothing to select or zoom. */
+/** In Tab order. */
 export function listVisiblePanes(layout: Layout | undefined, { hidden, zoomed }: UiState): readonly PaneId[] {
   if (layout === undefined) return ['members'];
   return [
     ...(layout.table > 0 && (zoomed || !hidden.includes('members')) ? (['members'] as const) : []),
     ...(layout.alerts > 0 ? (['advice'] as const) : []),
-    ...layout.stacks.flatMap(({ slots }) => slots.map(({ pane }) => pane).filter((pane) => pane !== 'cluster')),
+    ...layout.stacks.flatMap(({ slots }) => slots.map(({ pane }) => pane)),
   ];
 }
 

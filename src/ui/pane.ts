@@ -1,8 +1,9 @@
 import type { Trend, TrendRequest } from '../model/metrics/trends.ts';
 import type { Diagnosis } from '../model/summary/diagnosis.ts';
 import type { ClusterView } from '../model/view/view.ts';
+import type { PaneId } from '../model/view/view-options.ts';
 import type { PrintableText } from '../text/clean.ts';
-import type { PaneId, UiState } from './state.ts';
+import type { UiState } from './state.ts';
 
 export type Area = { readonly columns: number; readonly rows: number; readonly display: Display };
 
@@ -68,17 +69,3 @@ export type Display = {
 };
 
 export type Background = 'dark' | 'light' | 'unknown';
-
-/** The digit that focuses each pane, and its name in messages. */
-export const panes: readonly { readonly id: PaneId; readonly digit: string; readonly title: string }[] = [
-  { id: 'advice', digit: '1', title: 'alerts' },
-  { id: 'members', digit: '2', title: 'members' },
-  { id: 'chart', digit: '3', title: 'main chart' },
-  { id: 'chart-2', digit: '4', title: 'second chart' },
-  { id: 'chart-3', digit: '5', title: 'third chart' },
-  { id: 'chart-4', digit: '6', title: 'fourth chart' },
-  { id: 'events', digit: '7', title: 'events' },
-  { id: 'may', digit: '8', title: 'maintenance' },
-  { id: 'leaders', digit: '9', title: 'leaders' },
-  { id: 'writers', digit: '0', title: 'writers' },
-];

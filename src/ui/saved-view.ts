@@ -1,8 +1,9 @@
+import { paneIds } from '../model/view/pane-ids.ts';
 import {
   columnIds,
   defaultViewSettings,
-  paneIds,
   type SavedViewSettings,
+  toPaneSetting,
   type ViewKey,
   type ViewSettings,
   viewKeys,
@@ -15,7 +16,7 @@ import { initialState, type UiState } from './state.ts';
 export function restoreView(view: SavedViewSettings): UiState {
   const get = <Key extends ViewKey>(key: Key): ViewSettings[Key] => view[key] ?? defaultViewSettings[key];
   const [sort, chart, panes] = [get('sort'), get('chart'), get('panes')];
-  const hidden = paneIds.filter((id) => panes[id] === false);
+  const hidden = paneIds.filter((id) => panes[toPaneSetting(id)] === false);
   return {
     ...initialState,
     focus: hidden.includes('members') ? 'events' : 'members',
@@ -52,7 +53,7 @@ export function captureView(
     chart: state.chart ?? 'auto',
     scale: state.autoScale ? 'visible' : 'fixed',
     layout: state.density,
-    panes: Object.fromEntries(paneIds.filter((id) => hidden.includes(id)).map((id) => [id, false])),
+    panes: Object.fromEntries(paneIds.filter((id) => hidden.includes(id)).map((id) => [toPaneSetting(id), false])),
     header: state.hasFullHeader,
     events: state.ongoingOnly ? 'ongoing' : 'all',
     color: config?.color ?? 'auto',

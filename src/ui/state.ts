@@ -1,15 +1,10 @@
 import type { ActionResult, StepOutcome } from '../model/actions/outcome.ts';
 import type { ActionPlan, NoPlan } from '../model/actions/plan.ts';
 import type { ConsentPrompt } from '../model/core/consent.ts';
-import type { DiagnosticEvent } from '../model/core/diagnostic.ts';
 import type { ActionId } from '../model/core/option-values.ts';
 import type { AnyMetricId } from '../model/metrics/custom-metrics.ts';
 import type { AnyChart } from '../model/view/cause.ts';
-import type { ServerLogRequest } from '../model/view/server-log.ts';
-import type { paneIds } from '../model/view/view-options.ts';
-
-/** Chart panes are slots whose content depends on the current problem. */
-export type PaneId = (typeof paneIds)[number];
+import type { PaneId } from '../model/view/view-options.ts';
 
 /** Everything that keys can change. Never holds data from etcd. */
 export type UiState = {
@@ -48,6 +43,10 @@ export type UiState = {
   readonly actionRun?: ActionRunState | undefined;
   /** The first visible line of the open overlay. */
   readonly overlayScroll?: number | undefined;
+  /** The position in the open overlay, if that is a list. */
+  readonly list: ListState;
+  /** The line that the user is typing. It takes every key. */
+  readonly prompt?: PromptState | undefined;
   /** Feedback that replaces the footer until the next key. */
   readonly message?: { readonly text: string; readonly tone: 'ok' | 'warning' | 'critical' } | undefined;
 };
@@ -79,54 +78,32 @@ export type ActionRunState = {
 };
 
 export type PromptState = {
-  readonly kind: 'prompt';
-  readonly purpose: 'mark' | 'filter' | 'family' | 'line' | 'jump' | 'interval';
+  /** `filter` edits `UiState.filter`, and `listFilter` that of the open list. */
+  readonly purpose: 'mark' | 'filter' | 'listFilter' | 'jump' | 'interval';
+  readonly label: string;
   readonly text: string;
 };
 
-export type LogOverlay = {
-  readonly kind: 'log';
+export type ListState = {
+  /** The selection is stored by key, so that new rows do not move it. */
   readonly selectedKey?: string | undefined;
-  /** The keys of the rows whose children are shown. */
-  readonly expanded?: readonly string[] | undefined;
-  /** Nested here so that the overlay stays open while the user types a filter. */
-  readonly prompt?: PromptState | undefined;
+  /** The keys of the expanded rows. */
+  readonly expanded: readonly string[];
+  readonly filter: string;
 };
 
-export type MetricsOverlay = Omit<LogOverlay, 'kind'> & {
-  readonly kind: 'metrics';
-  /** Independent of `UiState.filter`. */
-  readonly filter?: string | undefined;
-};
+/** The fields that each kind of overlay keeps while it is open. The file of an overlay adds its own entry. */
+export interface OverlayStates {
+  none: NoFields;
+}
 
-export type ServerLogOverlay = Omit<MetricsOverlay, 'kind'> & {
-  readonly kind: 'serverLog';
-  readonly request: ServerLogRequest;
-};
+export type NoFields = Readonly<Record<never, never>>;
 
-/** The lists whose rows expand. */
-export type ListOverlay = LogOverlay | MetricsOverlay | ServerLogOverlay;
+export type OverlayState<Kind extends keyof OverlayStates = keyof OverlayStates> = {
+  [Each in Kind]: { readonly kind: Each } & OverlayStates[Each];
+}[Kind];
 
-export type OverlayState =
-  | { readonly kind: 'none' }
-  | { readonly kind: 'actionRun' | 'detail' | 'advice' | 'view' }
-  | { readonly kind: 'help'; readonly isSecondPage?: boolean }
-  | ListOverlay
-  /** Menus. */
-  | { readonly kind: 'actions' | 'columns' | 'diagnostics'; readonly cursor: number }
-  /** The keys of one writer. */
-  | { readonly kind: 'writer'; readonly resource: string; readonly writer: string | undefined }
-  | PromptState
-  | {
-      readonly kind: 'diagnostic';
-      readonly id: string;
-      /** The ID of the member whose problem is being diagnosed, or 'cluster'. */
-      readonly subject?: string | undefined;
-      readonly events: readonly DiagnosticEvent[];
-      readonly running: boolean;
-      /** The pending confirmation. */
-      readonly question?: string | undefined;
-    };
+export type OverlayKind = Exclude<keyof OverlayStates, 'none'>;
 
 export const initialState: UiState = {
   focus: 'members',
@@ -144,27 +121,20 @@ export const initialState: UiState = {
   acknowledged: [],
   ongoingOnly: false,
   overlay: { kind: 'none' },
+  list: { expanded: [], filter: '' },
 };
 
-const canNestPrompt = (overlay: OverlayState): overlay is ListOverlay =>
-  overlay.kind === 'log' || overlay.kind === 'metrics' || overlay.kind === 'serverLog';
-
-/** The zoomed writers pane also lists the readers. */
-export const showsReaders = ({ zoomed, focus, overlay }: UiState): boolean =>
-  zoomed && focus === 'writers' && (overlay.kind === 'none' || overlay.kind === 'prompt');
-
-export function getOpenPrompt({ overlay }: UiState): PromptState | undefined {
-  if (overlay.kind === 'prompt') return overlay;
-  return canNestPrompt(overlay) ? overlay.prompt : undefined;
+/** Opens an overlay at its top. */
+export function withOverlay(state: UiState, overlay: OverlayState): UiState {
+  return { ...state, overlay, overlayScroll: 0, list: initialState.list };
 }
 
-export const withPrompt = (state: UiState, prompt: PromptState | undefined): UiState => ({
-  ...state,
-  overlay: canNestPrompt(state.overlay) ? { ...state.overlay, prompt } : (prompt ?? { kind: 'none' }),
-});
+export function closeOverlay(state: UiState): UiState {
+  return withOverlay(state, { kind: 'none' });
+}
 
-export function withOverlay(state: UiState, overlay: OverlayState): UiState {
-  return { ...state, overlay, overlayScroll: 0 };
+export function withList(state: UiState, change: Partial<ListState>): UiState {
+  return { ...state, list: { ...state.list, ...change } };
 }
 
 export function withMessage(state: UiState, text: string, tone: 'ok' | 'warning' = 'ok'): UiState {

@@ -5,8 +5,7 @@ import { formatStep, type Step } from '../../src/model/core/step.ts';
 import { createMonitor, screenOptions } from '../../src/model/monitor.ts';
 import { getDiagnosis } from '../../src/model/summary/diagnosis.ts';
 import { formatCheckReport } from '../../src/report/check-text.ts';
-import { overlays } from '../../src/ui/overlays/overlays.tsx';
-import { makeOverlayProps } from '../ui/overlays/fixtures.ts';
+import { drawOverlay } from '../ui/overlays/fixtures.ts';
 import { toScreenText } from '../ui/panes/fixtures.ts';
 
 /** Ignores wrapping, quoting and case. */
@@ -26,7 +25,7 @@ test.each(globSync('test/{fixtures,released}/**/*.ndjson*').sort())(
       if (seen.has(key)) continue;
       seen.add(key);
       const outputs = {
-        page: toScreenText(overlays.advice(makeOverlayProps({ view, columns: 200, rows: 400 }))),
+        page: toScreenText(drawOverlay({ kind: 'advice' }, { view, columns: 200, rows: 400 })),
         report: formatCheckReport(view, { failOn: 'critical', verbose: true }),
       };
       for (const [name, text] of Object.entries(outputs)) {

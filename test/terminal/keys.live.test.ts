@@ -7,7 +7,7 @@ import {
   readPauseLabel,
   readSelectedMember,
 } from '../../lab/terminal/screen-queries.ts';
-import { keymap } from '../../src/ui/keys/keymap.ts';
+import { keymap } from '../../src/ui/registry.ts';
 import { keyRecording, keyScripts, keysTestedElsewhere } from './key-scripts.ts';
 import { openReplay, openTop, resolveRecording } from './top.ts';
 

@@ -7,10 +7,9 @@ import { type ActionPlan, isPlan } from '../../src/model/actions/plan.ts';
 import { createCommands } from '../../src/model/commands/commands.ts';
 import type { AskUser } from '../../src/model/core/consent.ts';
 import { findSuggestedAction } from '../../src/model/core/step.ts';
-import { drawActionRun } from '../../src/ui/overlays/actions.ts';
 import { initialState } from '../../src/ui/state.ts';
 import { makeScreen } from './make-screen.ts';
-import { makeOverlayProps } from './overlays/fixtures.ts';
+import { drawOverlay, makeOverlayProps } from './overlays/fixtures.ts';
 import { checkPaneSize, toLineTexts } from './panes/fixtures.ts';
 
 const members = [makeMemberView('cp-1', { role: 'leader' }), makeMemberView('cp-2'), makeMemberView('cp-3')];
@@ -157,7 +156,7 @@ test('the action page fills its area exactly for any member name', async () => {
           rows,
           state: { ...initialState, overlay: { kind: 'actionRun' }, actionRun },
         });
-        const lines = drawActionRun(props);
+        const lines = drawOverlay({ kind: 'actionRun' }, props);
         expect(checkPaneSize(lines, props)).toEqual([]);
         expect(toLineTexts(lines).join('')).not.toMatch(/\p{C}/u);
       },

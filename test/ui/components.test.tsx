@@ -51,7 +51,7 @@ function mount() {
 test('a key renders only the panes that it changes', () => {
   const next = mount();
   expect(next({})).toEqual([]);
-  expect(next({ overlay: { kind: 'prompt', purpose: 'mark', text: 'a' } })).toEqual(['Footer']);
+  expect(next({ prompt: { purpose: 'mark', label: 'name: ', text: 'a' } })).toEqual(['Footer']);
   expect(next({ selectedId: samples[0]?.members[0]?.id })).toEqual(['Members', 'Footer']);
 });
 

@@ -23,9 +23,9 @@ function renderWithFailingTrend(metric: MetricId | undefined, state: Partial<UiS
 }
 
 test.each([
-  ['chart', 'writesPerSecond', {}],
+  ['main chart', 'writesPerSecond', {}],
   ['members', 'walFsyncP99', {}],
-  ['chart', 'rangesPerSecond', { zoomed: true, focus: 'chart' }],
+  ['main chart', 'rangesPerSecond', { zoomed: true, focus: 'chart' }],
 ] as const)('%s shows its error in its own area while other panes keep working', (name, metric, state) => {
   const [broken, well] = [renderWithFailingTrend(metric, state), renderWithFailingTrend(undefined, state)];
   const at = broken.indexOf(`${name} cannot be shown: bad\\x1b[2J number`);

@@ -3,7 +3,7 @@ import { suggestDiagnostic, suggestEntryDiagnostic } from '../../src/model/summa
 import type { ClusterView } from '../../src/model/view/view.ts';
 import { diagnostics } from '../../src/tools/diagnostics/diagnostics.ts';
 import { renderScreenText } from '../../src/ui/dashboard.tsx';
-import { diagnosticLetters } from '../../src/ui/keys/keymap.ts';
+import { diagnosticLetters } from '../../src/ui/overlays/diagnostics-menu.ts';
 import { makeScreen } from './make-screen.ts';
 import { replayUntil } from './replay/replay.ts';
 

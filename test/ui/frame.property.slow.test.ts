@@ -11,7 +11,8 @@ import {
 import type { ClusterView } from '../../src/model/view/view.ts';
 import { measureWidth } from '../../src/text/width.ts';
 import type { Frame } from '../../src/ui/frame.ts';
-import { type Display, panes } from '../../src/ui/pane.ts';
+import type { Display } from '../../src/ui/pane.ts';
+import { paneList } from '../../src/ui/registry.ts';
 import type { UiState } from '../../src/ui/state.ts';
 import { makeCause } from '../model/make-cause.ts';
 import { makeFrame, renderAnsiScreen } from './render.ts';
@@ -80,7 +81,6 @@ const overlays: readonly UiState['overlay'][] = [
   { kind: 'diagnostics', cursor: 0 },
   { kind: 'diagnostic', id: 'x', events: [], running: true, question: 'It writes \u001b[2J 10M. '.repeat(20) },
   { kind: 'diagnostic', id: 'x', events: [{ kind: 'progress', done: 1, total: 0, text: '\u001b[2J' }], running: true },
-  { kind: 'prompt', purpose: 'mark', text: 'x' },
 ];
 
 const frameInput = fc.record({
@@ -88,7 +88,8 @@ const frameInput = fc.record({
   columns: fc.integer({ min: 10, max: 220 }),
   rows: fc.integer({ min: 3, max: 60 }),
   overlay: fc.constantFrom(...overlays),
-  focus: fc.constantFrom(...panes.map(({ id }) => id)),
+  focus: fc.constantFrom(...paneList.map(({ id }) => id)),
+  prompt: fc.option(fc.constant({ purpose: 'mark', label: 'name: ', text: 'x' } as const), { nil: undefined, freq: 2 }),
   zoomed: fc.boolean(),
   filter: hostile,
   overlayScroll: fc.integer({ min: -5, max: 500 }),

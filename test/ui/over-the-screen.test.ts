@@ -15,10 +15,10 @@ describe('overlays and prompts', () => {
   test('keys type into a prompt instead of acting', () => {
     const { press, tools, asked } = makeScreen();
     press('m', ...'qq', 'backspace', 'space', ...'x?');
-    expect(press().overlay).toEqual({ kind: 'prompt', purpose: 'mark', text: 'q x?' });
+    expect(press().prompt).toMatchObject({ purpose: 'mark', text: 'q x?' });
     press('enter');
     expect(asked).toEqual(['mark q x?']);
-    expect(press('m', 'a', 'ctrl-c').overlay.kind).toBe('none');
+    expect(press('m', 'a', 'ctrl-c').prompt).toBeUndefined();
     expect(tools).toEqual([]);
   });
 
@@ -39,7 +39,7 @@ describe('overlays and prompts', () => {
     const { press } = makeScreen();
     const { focus, selectedId } = press(...keys);
     expect(press('enter').overlay.kind).toBe(kind);
-    expect(press('j')).toMatchObject(kind === 'log' ? { overlay: { selectedKey: '1' } } : { overlayScroll: 1 });
+    expect(press('j')).toMatchObject(kind === 'log' ? { list: { selectedKey: '1' } } : { overlayScroll: 1 });
     expect(press('esc')).toMatchObject({ overlay: { kind: 'none' }, focus, ...(selectedId && { selectedId }) });
   });
 
@@ -58,11 +58,11 @@ describe('overlays and prompts', () => {
 
   test('the filter applies while typing, and Esc clears it', () => {
     const { press } = makeScreen();
-    const shown = (...keys: string[]) => press(...keys).overlay;
-    expect(shown('/', ...'cp-3')).toMatchObject({ kind: 'prompt', purpose: 'filter' });
+    const shown = (...keys: string[]) => press(...keys).prompt;
+    expect(shown('/', ...'cp-3')).toMatchObject({ purpose: 'filter' });
     expect(press().filter).toBe('cp-3');
     expect(press('backspace').filter).toBe('cp-');
-    expect(press('esc')).toMatchObject({ filter: '', overlay: { kind: 'none' } });
+    expect(press('esc')).toMatchObject({ filter: '', prompt: undefined });
   });
 
   test('m and Enter add a mark without text', () => {
@@ -132,7 +132,7 @@ describe('diagnostics', () => {
     press('enter');
     await flushTimers();
     expect(answers).toEqual([false, true]);
-    expect(press().overlay).not.toHaveProperty('question');
+    expect(press().overlay).not.toHaveProperty('question', expect.any(String));
     // Pressing Enter again does not cancel the diagnostic.
     expect(press('enter').overlay).toMatchObject({ running: true, events: [{ text: 'writing' }] });
   });

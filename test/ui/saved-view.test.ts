@@ -3,10 +3,10 @@ import { describe, expect, test } from 'vitest';
 import { parseConfig } from '../../src/cli/options/parse-config.ts';
 import { colorChoices, glyphChoices } from '../../src/model/core/option-values.ts';
 import { chartIds } from '../../src/model/core/traits.ts';
-import { columnIds, defaultViewSettings, paneIds } from '../../src/model/view/view-options.ts';
+import { paneIds } from '../../src/model/view/pane-ids.ts';
+import { columnIds, defaultViewSettings } from '../../src/model/view/view-options.ts';
 import type { Host } from '../../src/ui/host.ts';
 import { optionalColumns } from '../../src/ui/members/columns.ts';
-import { panes } from '../../src/ui/pane.ts';
 import { captureView, formatDefaultView, formatViewConfig, restoreView } from '../../src/ui/saved-view.ts';
 import { initialState, type SortColumn, type UiState } from '../../src/ui/state.ts';
 
@@ -89,7 +89,8 @@ describe('the lines for the config file', () => {
 });
 
 describe('the names in the config file', () => {
-  test('match the panes', () => expect([...panes.map(({ id }) => id), 'cluster']).toEqual(paneIds));
+  test('call the maintenance pane may', () =>
+    expect(restoreView({ panes: { may: false } }).hidden).toEqual(['maintenance']));
   test('match the columns', () => expect(optionalColumns.map(({ key }) => key)).toEqual(columnIds));
   test('leave an unconfigured screen unchanged', () => expect(restoreView({})).toEqual(initialState));
 });

@@ -195,6 +195,6 @@ test('an unknown key says where the keys are listed, F1 is help and F10 quits', 
 
 test('Esc from a pane that only fits zoomed returns the focus to the table', () => {
   const { press } = makeScreen({ views: [scenarios['healthy-3'] ?? slowDiskView], rows: 36 });
-  expect(press('8')).toMatchObject({ focus: 'may', zoomed: true });
+  expect(press('8')).toMatchObject({ focus: 'maintenance', zoomed: true });
   expect(press('esc')).toMatchObject({ focus: 'members', zoomed: false });
 });

@@ -3,21 +3,14 @@ import { chartIds } from '../core/traits.ts';
 import type { AnyMetricId } from '../metrics/custom-metrics.ts';
 import { metricIds, metricRegistry } from '../metrics/registry.ts';
 import type { AnyChart } from './cause.ts';
+import { paneIds } from './pane-ids.ts';
 
-/** The pane names that the config file accepts. `may` shows which members are safe to stop. */
-export const paneIds = [
-  'advice',
-  'members',
-  'chart',
-  'chart-2',
-  'chart-3',
-  'chart-4',
-  'events',
-  'may',
-  'leaders',
-  'writers',
-  'cluster',
-] as const;
+export type PaneId = (typeof paneIds)[number];
+
+/** Returns a pane's name under `view.panes` in the config file. */
+export const toPaneSetting = (id: PaneId): string => (id === 'maintenance' ? 'may' : id);
+
+export const paneSettings: readonly string[] = paneIds.map(toPaneSetting);
 
 export type ColumnId = AnyMetricId | 'version' | 'id' | 'age';
 
@@ -80,7 +73,7 @@ const options = {
     defaultValue: 'normal',
     help: 'wide gives charts more room; compact hides them',
   },
-  panes: { type: { each: paneIds }, defaultValue: {}, help: 'false hides a pane' },
+  panes: { type: { each: paneSettings }, defaultValue: {}, help: 'false hides a pane' },
   header: { type: 'switch', defaultValue: true, help: 'false shows one header line instead of two' },
   events: { type: ['all', 'ongoing'], defaultValue: 'all', help: 'ongoing hides resolved events' },
   color: { type: colorChoices, defaultValue: 'auto', help: colorChoices.join(', ') },

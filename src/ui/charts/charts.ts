@@ -4,9 +4,10 @@ import { lookBackSeconds } from '../../model/sample/past-sample.ts';
 import type { Diagnosis } from '../../model/summary/diagnosis.ts';
 import type { AnyChart } from '../../model/view/cause.ts';
 import type { ClusterView } from '../../model/view/view.ts';
+import type { PaneId } from '../../model/view/view-options.ts';
 import { measureWidth } from '../../text/width.ts';
 import type { PaneContext } from '../pane.ts';
-import type { PaneId, UiState } from '../state.ts';
+import type { UiState } from '../state.ts';
 import { sanitize } from '../widgets/row.ts';
 import { fitTimeScale, maxSpanSeconds, type TimeScale } from './time-scale.ts';
 
@@ -40,7 +41,10 @@ export const getChart = (view: ClusterView, chart: AnyChart): ChartDefinition =>
 
 export type PlacedChart = { readonly pane: PaneId; readonly chart: AnyChart };
 
-const chartPanes: readonly PaneId[] = ['chart', 'chart-2', 'chart-3', 'chart-4'];
+/** Chart panes are slots whose content depends on the current problem. */
+const chartPanes = ['chart', 'chart-2', 'chart-3', 'chart-4'] as const;
+
+export type ChartPaneId = (typeof chartPanes)[number];
 
 /** The order decides which digit each chart gets, so it must stay the same between releases. */
 const defaultCharts: readonly ChartId[] = [

@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import { memo, type ReactElement } from 'react';
 import type { ClusterView } from '../../model/view/view.ts';
+import type { PaneId } from '../../model/view/view-options.ts';
 import { formatBytes, formatCount, formatPerSecond } from '../../util/format.ts';
 import { median, sum } from '../../util/math.ts';
 import { type Area, type Line, type PaneContext, pickArea, type Span } from '../pane.ts';
-import type { PaneId } from '../state.ts';
 import { isIdle } from '../widgets/format.ts';
 import { Lines } from '../widgets/lines.tsx';
 import { appendDetails, cell, drawTitle, row, span, type TitleDetail } from '../widgets/row.ts';

@@ -1,71 +1,52 @@
-import type { DiagnosticId } from '../../model/core/diagnostic.ts';
-import type { Host } from '../host.ts';
-import type { ReducerContext, UiAction } from '../reduce/action.ts';
-import type { OverlayState, PromptState, UiState } from '../state.ts';
+import type { UiAction } from '../reduce/action.ts';
+import { getReach } from '../reduce/jump.ts';
+import { createPrompt } from '../reduce/prompt.ts';
+import { closeOverlay, type PromptState } from '../state.ts';
+import {
+  type GlobalKey,
+  type HelpGroup,
+  type KeyGuard,
+  type Opener,
+  requireFilter,
+  requireMembers,
+  requireSample,
+} from './key.ts';
 
 /** The single definition of a key, used for dispatch, the help and the docs. */
-export type KeyBinding = {
-  /** Names as returned by `parseKeyNames`, with the primary key first. */
-  readonly keys: readonly string[];
-  readonly help: string;
-  /** Puts the key on the first page of the help, with this text. The other keys are on the second page. */
-  readonly summary?: string;
-  /** Only the docs list a rarely needed key, like the aliases. */
-  readonly isRare?: true;
-  /** Replaces the names of keys that are not aliases of each other. */
-  readonly label?: string;
+export type KeyBinding = GlobalKey & {
   /** A function if the action depends on which of the keys was pressed. */
   readonly action: UiAction | ((key: string) => UiAction);
-  readonly guard?: KeyGuard;
 };
 
-/** Returns the reason why a key is disabled, or undefined if it is enabled. */
-type KeyGuard = (state: UiState, host: Host, context: ReducerContext) => string | undefined;
+export type OpenerBinding = Opener & KeyBinding;
 
-const requireSample: KeyGuard = (_, __, { newest }) => (newest < 0 ? 'there is no sample yet' : undefined);
+/** Every global key, in the order of the help. */
+export type Keymap = readonly (KeyBinding & { readonly group: HelpGroup })[];
 
-const requireOlder: KeyGuard = (state, host, context) =>
-  requireSample(state, host, context) ??
-  ((state.paused ?? context.newest) <= context.reach.first ? 'this is the oldest sample' : undefined);
-const requireNewer: KeyGuard = ({ paused }, _, { newest, reach }) =>
-  (paused ?? newest) >= reach.last ? 'this is the newest sample' : undefined;
-const requireLive: KeyGuard = (_, { mode }) => (mode === 'replay' ? 'not available in replay' : undefined);
-const requireUnfinished: KeyGuard = ({ paused }, { replay }) =>
-  replay?.ended && paused === undefined ? 'the recording has ended' : undefined;
+export const paneDigits: readonly string[] = [...'1234567890'];
 
-const requireFilter: KeyGuard = ({ filter }) => (filter === '' ? 'no filter is set; press / to set one' : undefined);
+const requireOlder: KeyGuard = (context) => {
+  const { state, host } = context;
+  const isOldest = (state.paused ?? host.monitor.newest) <= getReach(host).first;
+  return requireSample(context) ?? (isOldest ? 'this is the oldest sample' : undefined);
+};
+const requireNewer: KeyGuard = ({ state, host }) =>
+  (state.paused ?? host.monitor.newest) >= getReach(host).last ? 'this is the newest sample' : undefined;
+const requireLive: KeyGuard = ({ host }) => (host.mode === 'replay' ? 'not available in replay' : undefined);
+const requireUnfinished: KeyGuard = ({ state, host }) =>
+  host.replay?.ended && state.paused === undefined ? 'the recording has ended' : undefined;
 
-const openOverlay = (overlay: OverlayState): UiAction => ({ kind: 'overlay', overlay });
-const openPrompt = (purpose: PromptState['purpose']): UiAction => openOverlay({ kind: 'prompt', purpose, text: '' });
+const openPrompt = (purpose: PromptState['purpose']): UiAction => ({
+  kind: 'update',
+  update: ({ state }) => ({ ...closeOverlay(state), prompt: createPrompt(purpose) }),
+});
 
 const generalKeys: readonly KeyBinding[] = [
-  {
-    keys: ['D'],
-    summary: 'diagnose',
-    help: 'list the diagnostics; a letter runs one, and Enter runs the one for the current problem',
-    action: { kind: 'diagnostics' },
-    guard: (_, { mode, diagnostics }) => {
-      if (diagnostics.length > 0) return undefined;
-      return mode === 'replay' ? 'not available in replay' : 'no diagnostic is available';
-    },
-  },
-  {
-    keys: ['X'],
-    summary: 'run an action',
-    help: 'run the advised action or choose one; it shows its plan and asks first (--allow-actions)',
-    action: { kind: 'act' },
-    guard: (_, { actionsDisabledReason }) => actionsDisabledReason,
-  },
   {
     keys: ['esc'],
     summary: 'back; return to live',
     help: 'go back: close, cancel, unzoom, clear the filter, return to live, show hidden panes',
     action: { kind: 'back' },
-  },
-  {
-    keys: ['?', 'h', 'f1'],
-    help: 'show or close the help; Tab turns the page',
-    action: openOverlay({ kind: 'help' }),
   },
   { keys: ['q', 'ctrl-c', 'f10'], summary: 'quit', help: 'quit', action: { kind: 'quit' } },
   { keys: ['ctrl-l'], help: 'redraw the screen', action: { kind: 'repaint' } },
@@ -73,7 +54,7 @@ const generalKeys: readonly KeyBinding[] = [
     keys: ['ctrl-z'],
     help: 'suspend; resume with fg',
     action: { kind: 'suspend' },
-    guard: (_, { suspend }) => (suspend ? undefined : 'job control is not available'),
+    guard: ({ host }) => (host.suspend ? undefined : 'job control is not available'),
   },
 ];
 
@@ -113,7 +94,7 @@ const timeKeys: readonly KeyBinding[] = [
     isRare: true,
     help: 'return to live',
     action: { kind: 'live' },
-    guard: ({ paused }) => (paused === undefined ? 'already live' : undefined),
+    guard: ({ state }) => (state.paused === undefined ? 'already live' : undefined),
   },
   {
     keys: ['+', '='],
@@ -144,9 +125,9 @@ const paneKeys: readonly KeyBinding[] = [
     keys: ['enter'],
     summary: 'details and all steps',
     help: 'open the selected problem, member, chart or event; on an alert, run the matching diagnostic',
-    action: { kind: 'open' },
-    guard: (_, __, { view }) =>
-      view && view.members.length + view.causes.length > 0 ? undefined : 'no member is known yet',
+    // This applies to a pane that does not bind Enter.
+    action: { kind: 'zoom' },
+    guard: requireMembers,
   },
   {
     keys: ['up', 'k'],
@@ -163,7 +144,7 @@ const paneKeys: readonly KeyBinding[] = [
   { keys: ['tab', 'right'], summary: 'next pane', help: 'next pane', action: { kind: 'focusNext' } },
   { keys: ['shift-tab', 'left'], help: 'previous pane', action: { kind: 'focusPrevious' } },
   {
-    keys: ['1', '2', '3', '4', '5', '6', '7', '8', '9', '0'],
+    keys: paneDigits,
     label: '0-9',
     help: 'focus a pane; press twice to hide it',
     action: (digit) => ({ kind: 'focusDigit', digit }),
@@ -180,13 +161,6 @@ const memberKeys: readonly KeyBinding[] = [
   { keys: ['s', '>'], summary: 'sort', help: 'sort by the next column', action: { kind: 'sort', by: 1 } },
   { keys: ['<'], isRare: true, help: 'sort by the previous column', action: { kind: 'sort', by: -1 } },
   { keys: ['I'], isRare: true, help: 'reverse the sort order', action: { kind: 'invert' } },
-  { keys: ['f'], help: 'choose columns', action: openOverlay({ kind: 'columns', cursor: 0 }) },
-  {
-    keys: ['W'],
-    summary: 'writers and readers',
-    help: "show the top writers and readers; s sorts, / filters, Enter lists a writer's keys",
-    action: { kind: 'zoomPane', pane: 'writers' },
-  },
 ];
 
 const chartKeys: readonly KeyBinding[] = [
@@ -203,28 +177,10 @@ const chartKeys: readonly KeyBinding[] = [
     help: 'show the next metric in the main chart; after the last, follow the current problem',
     action: { kind: 'chart' },
   },
-  {
-    keys: ['M'],
-    help: "browse all of etcd's metrics",
-    action: openOverlay({ kind: 'metrics' }),
-    guard: requireSample,
-  },
   { keys: ['A'], isRare: true, help: 'scale by thresholds or by visible values', action: { kind: 'autoScale' } },
 ];
 
 const eventKeys: readonly KeyBinding[] = [
-  {
-    keys: ['l'],
-    summary: 'event log',
-    help: 'open the event log; Enter shows details, b jumps to that time',
-    action: { kind: 'log' },
-  },
-  {
-    keys: ['E'],
-    summary: "etcd's log",
-    help: "open etcd's server log, at the selected event if there is one; / filters, Enter shows the whole line",
-    action: { kind: 'serverLog' },
-  },
   {
     keys: ['/'],
     summary: 'filter events',
@@ -243,7 +199,7 @@ const eventKeys: readonly KeyBinding[] = [
     keys: ['a'],
     help: 'acknowledge the active alerts',
     action: { kind: 'acknowledge' },
-    guard: ({ acknowledged }, _, { view }) =>
+    guard: ({ state: { acknowledged }, view }) =>
       view?.alerts.some(({ key, clearedAt }) => clearedAt === undefined && !acknowledged.includes(key))
         ? undefined
         : 'no alert needs acknowledging',
@@ -257,7 +213,7 @@ const outputKeys: readonly KeyBinding[] = [
     summary: 'copy the screen',
     help: "copy the screen's text to the clipboard (OSC 52) and to a file",
     action: { kind: 'copy' },
-    guard: (state, ...rest) => (state.overlay.kind === 'view' ? undefined : requireSample(state, ...rest)),
+    guard: (context) => (context.state.overlay.kind === 'none' ? requireSample(context) : undefined),
   },
   {
     keys: ['o'],
@@ -274,16 +230,10 @@ const outputKeys: readonly KeyBinding[] = [
     guard: requireSample,
   },
   { keys: ['R'], help: 'start or stop a recording', action: { kind: 'record' }, guard: requireLive },
-  {
-    keys: ['V'],
-    isRare: true,
-    help: 'show the view settings as config lines',
-    action: openOverlay({ kind: 'view' }),
-  },
 ];
 
 /** In the order of the help. */
-const groups: Readonly<Record<string, readonly KeyBinding[]>> = {
+const groups: Readonly<Record<HelpGroup, readonly KeyBinding[]>> = {
   panes: paneKeys,
   'members and writers': memberKeys,
   'charts and layout': chartKeys,
@@ -292,16 +242,16 @@ const groups: Readonly<Record<string, readonly KeyBinding[]>> = {
   general: [...outputKeys, ...generalKeys],
 };
 
-export const keymap = Object.entries(groups).flatMap(([group, bindings]) =>
-  bindings.map((binding) => ({ ...binding, group })),
-);
-
-const byKey: ReadonlyMap<string, KeyBinding> = new Map(
-  keymap.flatMap((binding) => binding.keys.map((key) => [key, binding])),
-);
-
-export function findKeyBinding(key: string): KeyBinding | undefined {
-  return byKey.get(key);
+/** Adds the keys that open panes and overlays to the other global keys. */
+export function buildKeymap(openers: readonly OpenerBinding[]): Keymap {
+  const insertOpeners = (binding: KeyBinding): KeyBinding[] => [
+    ...openers.filter(({ before }) => before === binding.keys[0]).flatMap(insertOpeners),
+    binding,
+  ];
+  return (Object.keys(groups) as HelpGroup[]).flatMap((group) => {
+    const last = openers.filter((opener) => opener.group === group && opener.before === undefined);
+    return [...groups[group], ...last].flatMap(insertOpeners).map((binding) => ({ ...binding, group }));
+  });
 }
 
 /** A key as the help and the docs show it. */
@@ -311,7 +261,7 @@ export type KeyHelp = Pick<KeyBinding, 'help' | 'summary' | 'isRare'> & {
   readonly group: string;
 };
 
-export function listKeyHelp(): readonly KeyHelp[] {
+export function listKeyHelp(keymap: Keymap): readonly KeyHelp[] {
   return keymap.map(({ keys, label, ...binding }) => {
     const [key = '', ...aliases] = label === undefined ? keys.map(formatKeyName) : [label];
     return { ...binding, key, aliases };
@@ -340,40 +290,3 @@ const displayNames: Readonly<Record<string, string>> = {
 export function formatKeyName(key: string): string {
   return displayNames[key] ?? key.replace(/^ctrl-(.)$/, (_, letter: string) => `Ctrl-${letter.toUpperCase()}`);
 }
-
-/** Overrides while the event log is open. */
-export const logKeys: ReadonlyMap<string, UiAction> = new Map([
-  ['enter', { kind: 'toggleEntry' }],
-  ['b', { kind: 'jumpToEntry' }],
-  ['/', { kind: 'filterLog' }],
-]);
-
-/** Overrides while the metrics browser is open. */
-export const familyKeys: ReadonlyMap<string, UiAction> = new Map([
-  ['enter', { kind: 'toggleFamily' }],
-  ['/', { kind: 'filterFamilies' }],
-]);
-
-/** Overrides while the server log is open. */
-export const serverLogKeys: ReadonlyMap<string, UiAction> = new Map([
-  ['enter', { kind: 'toggleMessage' }],
-  ['/', { kind: 'filterMessages' }],
-]);
-
-/** The letter that runs each diagnostic after `D`. These must not shadow the keys that move, copy or quit. */
-const letters: Readonly<Record<Exclude<DiagnosticId, 'object'>, string>> = {
-  health: 'h',
-  writers: 'w',
-  keyspace: 's',
-  logs: 'l',
-  clients: 'c',
-  disk: 'd',
-  backup: 'b',
-  fsync: 'f',
-  perf: 'p',
-  network: 'n',
-  hashkv: 'v',
-  'defrag-plan': 'r',
-};
-
-export const diagnosticLetters: ReadonlyMap<string, string> = new Map(Object.entries(letters));

@@ -4,15 +4,31 @@ import { metricIds, metricRegistry } from '../../model/metrics/registry.ts';
 import { describeCheckHelp, type Problem, toProblem } from '../../model/summary/problems.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { joinLabelsWithCommas } from '../../util/format.ts';
+import { backKey, copyKey, scrollKeys } from '../keys/key.ts';
 import type { Line, PaneContext, Tone } from '../pane.ts';
+import type { OverlayProps, OverlayRecord } from '../records.ts';
+import type { NoFields } from '../state.ts';
 import { formatElapsed, formatMissing } from '../widgets/format.ts';
 import { drawMarker, severityToMarker } from '../widgets/markers.ts';
 import { drawText, row, sanitize, span } from '../widgets/row.ts';
 import { drawSteps } from '../widgets/steps.ts';
-import { drawPage, type OverlayProps } from './page.ts';
+import { backToPanes, drawPage } from './page.ts';
+
+declare module '../state.ts' {
+  interface OverlayStates {
+    advice: NoFields;
+  }
+}
+
+export const adviceOverlay: OverlayRecord<'advice'> = {
+  opener: undefined,
+  draw: drawFullAdvice,
+  keys: () => [backKey, ...scrollKeys, copyKey],
+  back: backToPanes,
+};
 
 /** Draws every problem, worst first, with all evidence and steps. The commands here need no exported variables. */
-export function drawFullAdvice(props: OverlayProps): Line[] {
+function drawFullAdvice(props: OverlayProps): Line[] {
   const { view, diagnosis, columns, state, display } = props;
   const unexplained = view.findings.filter(
     (finding) =>

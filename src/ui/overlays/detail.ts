@@ -15,18 +15,34 @@ import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import { formatCount, formatInteger, formatSeconds, formatValue } from '../../util/format.ts';
 import { sum } from '../../util/math.ts';
 import { formatDayTime } from '../../util/time.ts';
+import { backKey, scrollKeys } from '../keys/key.ts';
 import type { Display, Line, PaneContext, Tone } from '../pane.ts';
+import type { OverlayProps, OverlayRecord } from '../records.ts';
+import type { NoFields } from '../state.ts';
 import { formatBare, formatDiskLatency, formatElapsed, formatMissing } from '../widgets/format.ts';
 import { drawMemberEvent, listMemberEvents } from '../widgets/member-events.ts';
 import { cell, drawTwoBlocks, row, sanitize, span } from '../widgets/row.ts';
 import { drawMemberReason } from './member-reason.ts';
-import { drawFields, drawPage, type OverlayProps, type PageField } from './page.ts';
+import { backToPanes, drawFields, drawPage, type PageField } from './page.ts';
+
+declare module '../state.ts' {
+  interface OverlayStates {
+    detail: NoFields;
+  }
+}
+
+export const detailOverlay: OverlayRecord<'detail'> = {
+  opener: undefined,
+  draw: drawMemberDetail,
+  keys: () => [backKey, ...scrollKeys],
+  back: backToPanes,
+};
 
 const maxRecentEvents = 5;
 const maxEvents = 20;
 
 /** Shows everything about the selected member, from the reason for its state down to its identity. */
-export function drawMemberDetail(props: OverlayProps): Line[] {
+function drawMemberDetail(props: OverlayProps): Line[] {
   const { view, state, columns, display } = props;
   const member = view.members.find(({ id }) => id === state.selectedId) ?? view.members[0];
   if (member === undefined)

@@ -3,29 +3,67 @@ import { measureWidth } from '../../text/width.ts';
 import { clamp, sumBy } from '../../util/math.ts';
 import { capitalize } from '../../util/strings.ts';
 import { failedGlyph } from '../charts/bars.ts';
-import { listKeyHelp } from '../keys/keymap.ts';
+import { backKey, type KeyContext, type LocalKey, scrollKeys } from '../keys/key.ts';
+import { type Keymap, listKeyHelp } from '../keys/keymap.ts';
 import { formatColumnHeader } from '../members/cells.ts';
 import { fitTableShape } from '../members/columns.ts';
-import { type Line, type PaneContext, panes, type Span, type Tone } from '../pane.ts';
+import type { Line, PaneContext, Span, Tone } from '../pane.ts';
+import type { OverlayRecord, PaneRecord } from '../records.ts';
+import { type OverlayState, withOverlay } from '../state.ts';
 import { drawMarker, type Marker } from '../widgets/markers.ts';
 import { appendDetails, cell, drawText, measureSpans, row, sanitize, span } from '../widgets/row.ts';
-import { drawPage, type OverlayProps } from './page.ts';
+import { backToPanes, drawPage } from './page.ts';
+
+declare module '../state.ts' {
+  interface OverlayStates {
+    help: { readonly isSecondPage?: boolean };
+  }
+}
+
+/** What the help describes. */
+type HelpSubjects = { readonly keymap: Keymap; readonly panes: readonly PaneRecord[] };
 
 type HelpItem = readonly [name: string, help: string];
 
 /** A run of spans that is never split across lines. */
 type Phrase = readonly Span[];
 
+/** The subjects are read when the help is drawn, because they include its own key. */
+export function createHelpOverlay(getSubjects: () => HelpSubjects): OverlayRecord<'help'> {
+  return {
+    opener: {
+      keys: ['?', 'h', 'f1'],
+      group: 'general',
+      before: 'q',
+      help: 'show or close the help; Tab turns the page',
+      open: ({ state }) => withOverlay(state, { kind: 'help' }),
+    },
+    draw: (props, overlay) => drawHelp(props, overlay, getSubjects()),
+    keys: listHelpKeys,
+    back: backToPanes,
+    // The legend explains red.
+    alwaysShowsRed: true,
+  };
+}
+
+function listHelpKeys({ state }: KeyContext, { isSecondPage }: OverlayState<'help'>): readonly LocalKey[] {
+  const turnPage: LocalKey = {
+    keys: ['tab', 'shift-tab', 'right', 'left'],
+    hint: ['Tab', isSecondPage ? 'main keys' : 'more keys'],
+    press: () => withOverlay(state, { kind: 'help', isSecondPage: !isSecondPage }),
+  };
+  return [backKey, turnPage, ...(isSecondPage ? scrollKeys : scrollKeys.slice(0, 1))];
+}
+
 /** The first page has the main keys and the legend, and fits 80x24. */
-export function drawHelp(props: OverlayProps): Line[] {
+function drawHelp(props: PaneContext, { isSecondPage }: OverlayState<'help'>, subjects: HelpSubjects): Line[] {
   const { state, columns, rows } = props;
   const blank = row(columns, []);
-  const basics = [...drawMainKeys(columns), blank, ...drawLegend(props)];
+  const basics = [...drawMainKeys(subjects.keymap, columns), blank, ...drawLegend(props)];
   const withTable = [...basics, blank, ...drawTableHelp(props, columns)];
   const hasRoomForTable = withTable.length < rows;
-  const isSecondPage = state.overlay.kind === 'help' && state.overlay.isSecondPage === true;
   const firstPage = hasRoomForTable ? withTable : basics;
-  const lines = isSecondPage ? drawSecondPage(props, !hasRoomForTable) : firstPage;
+  const lines = isSecondPage ? drawSecondPage(props, subjects, { hasTable: !hasRoomForTable }) : firstPage;
   const variants = isSecondPage
     ? ['page 2 of 2; Tab shows the main keys', 'page 2 of 2']
     : ['page 1 of 2; Tab shows more keys, the panes and the states', 'page 1 of 2; Tab shows more'];
@@ -38,8 +76,8 @@ const labelColumns = 9;
 const mainKeyColumns = { min: 33, max: 40 };
 
 /** Keys with the same summary share a line. */
-function drawMainKeys(columns: number): Line[] {
-  const mainKeys = listKeyHelp().filter(({ summary }) => summary !== undefined);
+function drawMainKeys(keymap: Keymap, columns: number): Line[] {
+  const mainKeys = listKeyHelp(keymap).filter(({ summary }) => summary !== undefined);
   const items = [...Map.groupBy(mainKeys, ({ summary = '' }) => summary)].map(
     ([summary, keys]): HelpItem => [keys.map(({ key }) => key).join(' '), summary],
   );
@@ -113,12 +151,16 @@ const stateHelp: Readonly<Record<Badge['label'], string>> = {
 
 const minSectionColumns = 50;
 
-function drawSecondPage(props: PaneContext, hasTable: boolean): Line[] {
+function drawSecondPage(
+  props: PaneContext,
+  { keymap, panes }: HelpSubjects,
+  { hasTable }: { readonly hasTable: boolean },
+): Line[] {
   const { columns } = props;
   const count = clamp(Math.floor(columns / minSectionColumns), 1, 3);
   const width = Math.floor(columns / count);
   const inner = count > 1 ? width - 2 : width;
-  const otherKeys = listKeyHelp().filter(({ summary, isRare }) => summary === undefined && !isRare);
+  const otherKeys = listKeyHelp(keymap).filter(({ summary, isRare }) => summary === undefined && !isRare);
   const groups = [...Map.groupBy(otherKeys, ({ group }) => group)].map(([group, members]) =>
     drawSection(
       capitalize(group),

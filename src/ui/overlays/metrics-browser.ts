@@ -1,24 +1,47 @@
 import { familyWindowSeconds, getFamilyQuery, type MetricPages } from '../../model/metrics/families.ts';
 import type { MemberView } from '../../model/view/view.ts';
+import { errorMessage } from '../../text/errors.ts';
 import { fitText, measureWidth } from '../../text/width.ts';
 import { formatValue, joinLabels } from '../../util/format.ts';
-import { clamp } from '../../util/math.ts';
+import { requireSample } from '../keys/key.ts';
 import type { Line, Span } from '../pane.ts';
-import {
-  type FamilyRow,
-  formatFamilyConfig,
-  formatSeriesLabels,
-  getFamilyFilter,
-  listFamilyRows,
-} from '../widgets/family-list.ts';
+import type { OverlayProps, OverlayRecord } from '../records.ts';
+import { type NoFields, withOverlay } from '../state.ts';
+import { drawListRows, type ListCursor } from '../widgets/list.ts';
 import { block, cell, drawText, row, sanitize, span } from '../widgets/row.ts';
-import type { OverlayProps } from './page.ts';
+import { createListOverlay } from './list.ts';
+import { type FamilyRow, formatFamilyConfig, formatSeriesLabels, listFamilyRows } from './metric-families.ts';
+
+declare module '../state.ts' {
+  interface OverlayStates {
+    metrics: NoFields;
+  }
+}
+
+export const metricsOverlay: OverlayRecord<'metrics'> = createListOverlay({
+  opener: {
+    keys: ['M'],
+    group: 'charts and layout',
+    before: 'A',
+    help: "browse all of etcd's metrics",
+    guard: requireSample,
+    open: ({ state }) => withOverlay(state, { kind: 'metrics' }),
+  },
+  listRows: ({ host, state }) => listFamilyRows(host.metricPages(state.paused), state.list),
+  draw: drawMetricsBrowser,
+  filter: { scope: 'list', label: 'filter by name or help: ' },
+  expand: { hint: 'series', guard: ({ family }) => (family.series.length === 0 ? 'it has no labels' : undefined) },
+  copy: { hint: 'copy for config', format: formatFamilyConfig },
+  watch: ({ host, redraw, notify }) => ({
+    stop: host.watchMetricPages(redraw, (error) => notify(errorMessage(error), 'warning')),
+  }),
+});
 
 /** Lists every metric family with its value per member, above the selected family's help and config snippet. */
-export function drawMetricsBrowser(props: OverlayProps): Line[] {
+function drawMetricsBrowser(props: OverlayProps, cursor: ListCursor<FamilyRow>): Line[] {
   const { host, state, view, columns, display } = props;
   const pages = host.metricPages(state.paused);
-  const { rows, cursor } = listFamilyRows(pages, state);
+  const { rows, selected } = cursor;
   const members = view.members.filter(({ sample }) => sample.metrics !== undefined);
   const shown = members.slice(0, Math.max(1, Math.floor((columns - minNameWidth - kindWidth) / valueWidth)));
   const maxNameWidth = Math.max(minNameWidth, ...rows.map((item) => measureWidth(formatName(item)) + 1));
@@ -29,16 +52,15 @@ export function drawMetricsBrowser(props: OverlayProps): Line[] {
     ...listNotes(pages, members.slice(shown.length), props).flatMap((note) => drawText(note, columns, 'dim')),
     row(columns, [cell('', nameWidth + kindWidth), ...names]),
   ];
-  const below = props.rows < minRowsForHelp ? [] : block(drawFamilyHelp(rows[cursor], props), helpRows, columns);
-  const listRows = Math.max(1, props.rows - head.length - below.length);
-  const first = clamp(cursor - Math.floor(listRows / 2), 0, rows.length - listRows);
-  const lines = rows.slice(first, first + listRows).map((item, index) => {
-    const spans = [drawName(item, nameWidth, props), ...drawValues(item, pages, shown)];
-    return row(columns, first + index === cursor ? spans.map(({ text }) => span(text, 'selected')) : spans);
+  const below = props.rows < minRowsForHelp ? [] : block(drawFamilyHelp(selected, props), helpRows, columns);
+  const height = Math.max(1, props.rows - head.length - below.length);
+  const lines = drawListRows(cursor, {
+    columns,
+    height,
+    drawRow: (item) => [[drawName(item, nameWidth, props), ...drawValues(item, pages, shown)]],
+    emptyText: members.length === 0 ? 'no member exposes metrics' : 'nothing matches the filter',
   });
-  const empty = members.length === 0 ? 'no member exposes metrics' : 'nothing matches the filter';
-  const list = block(lines.length > 0 ? lines : [row(columns, [span(empty, 'dim')])], listRows, columns);
-  return block([...head, ...list, ...below], props.rows, columns);
+  return block([...head, ...block(lines, height, columns), ...below], props.rows, columns);
 }
 
 const minNameWidth = 34;
@@ -48,7 +70,7 @@ const helpRows = 6;
 const minRowsForHelp = 16;
 
 function drawHeading(pages: MetricPages, rows: readonly FamilyRow[], { state, display, columns }: OverlayProps): Line {
-  const filter = state.overlay.kind === 'metrics' ? getFamilyFilter(state.overlay) : '';
+  const { filter } = state.list;
   const found = rows.filter(({ labels }) => labels === undefined).length;
   const total = pages.families.length;
   const count = filter === '' ? `${found} families` : `${found} of ${total} with ${sanitize(filter, display)}`;

@@ -1,11 +1,20 @@
 import { measureWidth } from '../../text/width.ts';
 import { clamp } from '../../util/math.ts';
-import type { Host } from '../host.ts';
+import type { KeyContext } from '../keys/key.ts';
 import type { Line, PaneContext } from '../pane.ts';
+import type { CursorStep } from '../reduce/action.ts';
+import { closeOverlay, type UiState } from '../state.ts';
 import { block, cell, drawText, row, span } from '../widgets/row.ts';
 
-/** Overlays also get the host, for data that the view lacks. */
-export type OverlayProps = PaneContext & { readonly host: Host };
+/** Longer than any scrollable content. The renderer clamps the position to the real length. */
+export const maxScrollLines = 5000;
+
+export function scrollOverlay(state: UiState, step: CursorStep): UiState {
+  return { ...state, overlayScroll: step(state.overlayScroll ?? 0, maxScrollLines) };
+}
+
+/** The `back` of an overlay that returns to the panes. */
+export const backToPanes = ({ state }: KeyContext): UiState => closeOverlay(state);
 
 /** Draws a title and the lines from `first` on. If they overflow, the last row counts the remaining lines. */
 export function drawPage(title: string, lines: readonly Line[], first: number, props: PaneContext): Line[] {

@@ -1,14 +1,35 @@
-import { fitText } from '../../text/width.ts';
 import type { Host } from '../host.ts';
-import { listAllColumns } from '../members/columns.ts';
-import type { Line, PaneContext } from '../pane.ts';
+import { backKey, scrollKeys } from '../keys/key.ts';
+import type { Line } from '../pane.ts';
+import type { OverlayProps, OverlayRecord } from '../records.ts';
 import { captureView, formatDefaultView, formatViewConfig } from '../saved-view.ts';
-import type { UiState } from '../state.ts';
+import { type NoFields, type UiState, withOverlay } from '../state.ts';
 import { drawText, row, sanitize, span } from '../widgets/row.ts';
-import { drawMenuItem, drawPage, drawPageAtCursor, type OverlayProps } from './page.ts';
+import { backToPanes, drawPage } from './page.ts';
+
+declare module '../state.ts' {
+  interface OverlayStates {
+    view: NoFields;
+  }
+}
+
+export const settingsOverlay: OverlayRecord<'view'> = {
+  opener: {
+    keys: ['V'],
+    group: 'general',
+    before: 'D',
+    isRare: true,
+    help: 'show the view settings as config lines',
+    open: ({ state }) => withOverlay(state, { kind: 'view' }),
+  },
+  draw: drawViewSettings,
+  keys: () => [backKey, { hint: ['y', 'copy these lines'] }, ...scrollKeys],
+  back: backToPanes,
+  copy: ({ state, host }) => getViewSnippet(state, host),
+};
 
 /** Draws the current view as config lines. They are not indented, so that they can be copied with the mouse. */
-export function drawViewSettings(props: OverlayProps): Line[] {
+function drawViewSettings(props: OverlayProps): Line[] {
   const { host, state, columns, display } = props;
   const lines = [
     ...drawText(sanitize(explainHowToSave(state, host), display), columns, 'dim'),
@@ -19,7 +40,7 @@ export function drawViewSettings(props: OverlayProps): Line[] {
 }
 
 /** Returns the changed settings, or all defaults as comments if none has changed. */
-export function getViewSnippet(state: UiState, host: Host): readonly string[] {
+function getViewSnippet(state: UiState, host: Host): readonly string[] {
   const changed = formatViewConfig(captureView(state, host));
   return changed.length > 0 ? changed : formatDefaultView();
 }
@@ -30,21 +51,4 @@ function explainHowToSave(state: UiState, host: Host): string {
     return `Add these lines to ${file}${hasView ? ', replacing its view: section,' : ''} to start etcdoc top with this view. etcdoc never writes that file.`;
   const undo = hasView ? ` Remove view: from ${file} to start etcdoc top with this view.` : '';
   return `This is the default view.${undo} These settings are available in ${hasView ? 'it' : file}:`;
-}
-
-export function drawColumnMenu(props: PaneContext): Line[] {
-  const { state, columns } = props;
-  const cursor = state.overlay.kind === 'columns' ? state.overlay.cursor : 0;
-  const lines = listAllColumns(props.view).map(({ key, header, title, entry }, index) => {
-    const isOn = state.columns[key];
-    const box = formatCheckbox(isOn);
-    const text = `${box} ${fitText(header, 12)} ${fitText(title, 24)} ${sanitize(entry?.help, props.display)}`;
-    return drawMenuItem(text, index === cursor, columns);
-  });
-  return drawPageAtCursor('Columns   [x] on   [ ] off   [~] if there is room', lines, cursor, props);
-}
-
-function formatCheckbox(isOn: boolean | undefined): string {
-  if (isOn === undefined) return '[~]';
-  return isOn ? '[x]' : '[ ]';
 }

@@ -1,15 +1,29 @@
 import { maxKeysPerWriter } from '../../model/sample/writes-sample.ts';
 import type { WriterView } from '../../model/view/writes-view.ts';
 import { formatBytes, formatPerSecond, formatRatio } from '../../util/format.ts';
+import { backKey, scrollKeys } from '../keys/key.ts';
 import type { Line } from '../pane.ts';
+import type { OverlayProps, OverlayRecord } from '../records.ts';
+import type { OverlayState } from '../state.ts';
 import { cell, row, sanitize, span } from '../widgets/row.ts';
-import { drawFields, drawPage, type OverlayProps, type PageField } from './page.ts';
+import { backToPanes, drawFields, drawPage, type PageField } from './page.ts';
+
+declare module '../state.ts' {
+  interface OverlayStates {
+    writer: { readonly resource: string; readonly writer: string | undefined };
+  }
+}
+
+export const writerOverlay: OverlayRecord<'writer'> = {
+  opener: undefined,
+  draw: drawWriterDetail,
+  keys: () => [backKey, ...scrollKeys],
+  back: backToPanes,
+};
 
 /** Draws one writer's statistics and its most written keys. */
-export function drawWriterDetail(props: OverlayProps): Line[] {
+function drawWriterDetail(props: OverlayProps, overlay: OverlayState<'writer'>): Line[] {
   const { view, state, columns, display } = props;
-  const { overlay } = state;
-  if (overlay.kind !== 'writer') return drawPage('Writer', [], 0, props);
   const title = `${sanitize(overlay.writer ?? 'Unknown writer', display)}, ${sanitize(overlay.resource, display)}`;
   const found = view.writes?.writers.find(
     ({ resource, writer }) => resource === overlay.resource && writer === overlay.writer,

@@ -13,7 +13,10 @@ import { measureWidth } from '../../text/width.ts';
 import { plural } from '../../util/format.ts';
 import { formatClock } from '../../util/time.ts';
 import { drawWriteRate, formatRate, formatSentBytes } from '../charts/rate-chart.tsx';
+import { bindOpenKey } from '../keys/key.ts';
 import { type Area, type Line, type PaneContext, pickArea, type Span, type Tone } from '../pane.ts';
+import type { PaneRecord } from '../records.ts';
+import { withOverlay } from '../state.ts';
 import { listBreachedReadings } from '../widgets/breached-readings.ts';
 import { Lines } from '../widgets/lines.tsx';
 import { drawMarker, type Marker, severityToMarker } from '../widgets/markers.ts';
@@ -48,8 +51,15 @@ export const Alerts = memo(function Alerts(props: AlertsProps): ReactElement {
   return <Lines area={props.area} lines={drawAlerts(props)} />;
 }, isDeepStrictEqual);
 
+export const alertsPane: PaneRecord = {
+  title: 'alerts',
+  digit: '1',
+  render: (context, { showsCharts }) => <Alerts {...selectAlerts(context, { showsRates: !showsCharts })} />,
+  keys: ({ state }) => [bindOpenKey('all steps', () => withOverlay(state, { kind: 'advice' }))],
+};
+
 /** `showsRates` adds the write and read rates to an empty pane, for screens without charts. */
-export function selectAlerts(context: PaneContext, showsRates: boolean): AlertsProps {
+export function selectAlerts(context: PaneContext, { showsRates = false } = {}): AlertsProps {
   const { view, diagnosis } = context;
   const { badge } = diagnosis;
   const groups = groupFindings(context);

@@ -9,6 +9,8 @@ import { measureWidth } from '../../text/width.ts';
 import { formatInteger } from '../../util/format.ts';
 import { sum } from '../../util/math.ts';
 import { type Area, type Line, type PaneContext, pickArea, type Span } from '../pane.ts';
+import type { StackedPaneRecord } from '../records.ts';
+import { isCalm, type RowRequest, type StackShape } from '../stacks.ts';
 import { formatCoarseAge } from '../widgets/format.ts';
 import { Lines } from '../widgets/lines.tsx';
 import { cell, measureSpans, row, span } from '../widgets/row.ts';
@@ -23,10 +25,23 @@ export const Cluster = memo(function Cluster(props: ClusterProps): ReactElement 
   return <Lines area={props.area} lines={drawCluster(props)} />;
 }, isDeepStrictEqual);
 
-export const selectCluster = (context: PaneContext, figures: readonly ClusterFigure[]): ClusterProps => ({
-  area: pickArea(context),
-  figures,
-});
+export const clusterPane: StackedPaneRecord = {
+  title: 'cluster',
+  digit: undefined,
+  position: 10,
+  requestRows: requestClusterRows,
+  render: (context) => <Cluster area={pickArea(context)} figures={listClusterFigures(context.view)} />,
+  // It has nothing to select or zoom.
+  keys: undefined,
+};
+
+/** In a stack with charts, the figures share one or two lines. */
+function requestClusterRows({ view, diagnosis }: PaneContext, { kind }: StackShape): RowRequest[] {
+  const count = listClusterFigures(view).length;
+  if (count === 0) return [];
+  if (kind === 'only') return isCalm(diagnosis) ? [{ priority: 'overview', min: 1, max: Math.min(2, count) }] : [];
+  return [{ priority: isCalm(diagnosis) ? 'overview' : 'spare', min: kind === 'large' ? 2 : 1 + count }];
+}
 
 /** Unknown figures are left out. */
 export function listClusterFigures(view: ClusterView): readonly ClusterFigure[] {

@@ -1,7 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import { memo, type ReactElement } from 'react';
 import { clamp } from '../../util/math.ts';
+import { bindOpenKey } from '../keys/key.ts';
+import { findBreachDiagnostic, runSuggestedDiagnostic } from '../overlays/diagnostics-menu.ts';
+import { openEventLog } from '../overlays/event-log.ts';
 import { type Area, type Line, type PaneContext, pickArea, type Span } from '../pane.ts';
+import type { StackedPaneRecord } from '../records.ts';
+import { isCalm, type RowRequest, type StackShape } from '../stacks.ts';
 import { Lines } from '../widgets/lines.tsx';
 import { appendDetails, drawTitle, joinSpans, row, sanitize, span } from '../widgets/row.ts';
 import { listPaneEntries, type TimelineItem, toTimelineItem, wrapTimelineItem } from '../widgets/timeline-list.ts';
@@ -19,6 +24,37 @@ type EventsProps = {
 export const Events = memo(function Events(props: EventsProps): ReactElement {
   return <Lines area={props.area} lines={drawEvents(props)} />;
 }, isDeepStrictEqual);
+
+export const eventsPane: StackedPaneRecord = {
+  title: 'events',
+  digit: '7',
+  // Events come last, because they take the remaining rows.
+  position: 100,
+  requestRows: requestEventRows,
+  render: (context) => <Events {...selectEvents(context)} />,
+  keys(context) {
+    const suggested = findBreachDiagnostic(context);
+    if (suggested === undefined) return [bindOpenKey('details', () => openEventLog(context))];
+    return [bindOpenKey(`diagnose ${suggested.id}`, () => runSuggestedDiagnostic(suggested, context))];
+  },
+};
+
+function requestEventRows({ diagnosis }: PaneContext, { kind, rows }: StackShape): RowRequest[] {
+  const rest: RowRequest = { priority: 'rest', min: 1, max: rows };
+  if (kind !== 'only')
+    return [
+      { priority: 'essential', min: 1, max: 3 },
+      { priority: 'olderEvents', min: 1, max: isCalm(diagnosis) ? 6 : 8 },
+      rest,
+    ];
+  return [
+    // Two rows of events have no title, which leaves room for the main chart or the Cluster line in a low pane.
+    { priority: 'essential', min: 1, max: 2 },
+    { priority: 'recentEvents', min: 1, max: isCalm(diagnosis) ? 3 : 4 },
+    { priority: 'olderEvents', min: 1, max: 6 },
+    rest,
+  ];
+}
 
 export function selectEvents(context: PaneContext): EventsProps {
   const { columns, rows, state, view, display } = context;

@@ -3,11 +3,12 @@ import { memo, type ReactElement } from 'react';
 import { measureWidth } from '../../text/width.ts';
 import type { Frame } from '../frame.ts';
 import { formatSpeed } from '../header/freshness.ts';
+import { findLocalKey, type KeyHint } from '../keys/key.ts';
 import { countFooterRows, minKeyColumns } from '../layout.ts';
 import type { Area, Line, Span, Tone } from '../pane.ts';
 import { listPanesHiddenByDigit } from '../reduce/navigation.ts';
-import { findBreachDiagnostic } from '../reduce/overlay.ts';
-import { getOpenPrompt, type OverlayState, type PromptState, type UiState } from '../state.ts';
+import { listOverlayKeys, listPaneKeys } from '../registry.ts';
+import type { PromptState, UiState } from '../state.ts';
 import { Lines } from '../widgets/lines.tsx';
 import { cell, measureSpans, row, sanitize, span } from '../widgets/row.ts';
 
@@ -18,8 +19,6 @@ type FooterProps = {
   readonly keys: readonly KeyHint[];
 };
 
-type KeyHint = readonly [keys: string, label: string];
-
 /** The last line: a prompt or the keys. A message goes before the keys, or above them if it is long. */
 export const Footer = memo(function Footer(props: FooterProps): ReactElement {
   return <Lines area={props.area} lines={drawFooter(props)} />;
@@ -28,8 +27,7 @@ export const Footer = memo(function Footer(props: FooterProps): ReactElement {
 export function selectFooter(frame: Frame): FooterProps {
   const { state, display, columns, host } = frame;
   const area = { columns, rows: 1, display };
-  const { actionRun, message } = state;
-  const prompt = getOpenPrompt(state);
+  const { actionRun, message, prompt } = state;
   if (prompt) return { area, prompt, keys: [] };
   if (message) return { area: { ...area, rows: countFooterRows(state, columns) }, message, keys: listKeys(frame) };
   if (actionRun?.running && actionRun.progress !== undefined && state.overlay.kind === 'none') {
@@ -58,15 +56,16 @@ export function drawFooter({ area, prompt, message, keys }: FooterProps): Line[]
 }
 
 /** Returns the keys that are useful now, most important first. */
-function listKeys({ state, host, diagnosis, view, columns }: Frame): readonly KeyHint[] {
-  const { overlay, paused, selectedId, focus } = state;
-  if (overlay.kind !== 'none') return listOverlayKeys(overlay, state.actionRun?.question !== undefined);
+function listKeys(frame: Frame): readonly KeyHint[] {
+  const { state, host, view, columns } = frame;
+  const { paused } = state;
+  const overlayKeys = listOverlayKeys(frame);
+  const local = (overlayKeys ?? listPaneKeys(frame)).map(({ hint }) => hint).filter((hint) => hint !== undefined);
+  // An overlay can take `q` as text.
+  if (overlayKeys) return findLocalKey(overlayKeys, 'q') ? local : local.toSpliced(1, 0, quit);
   if (view === undefined) return [['?', 'help'], quit];
-  const available = host.diagnostics.map(({ id }) => id);
-  const diagnostic = findBreachDiagnostic(state, view, available)?.id;
-  const showsSteps = focus === 'advice' || (focus === 'members' && diagnosis.badge.level !== 'ok' && !selectedId);
-  const selectionLabel = diagnostic ? `diagnose ${diagnostic}` : 'details';
-  const enterLabel = showsSteps ? 'all steps' : selectionLabel;
+  // A pane with more keys than Enter shows them before the general ones.
+  const hasOwnKeys = local.length > 1;
   const escLabel = describeEsc(state, host);
   const isReplay = host.mode === 'replay';
   const isWide = columns >= minWideColumns;
@@ -77,10 +76,10 @@ function listKeys({ state, host, diagnosis, view, columns }: Frame): readonly Ke
     quit,
     ...when(escLabel !== undefined, ['Esc', escLabel ?? '']),
     ...when(paused !== undefined, ['[ ]', 'step'], ['b', 'jump']),
-    ...when(focus === 'writers', ['Enter', 'keys'], ['s', 'sort']),
+    ...when(hasOwnKeys, ...local),
     ['D', 'diagnose'],
     ...when(host.actionsDisabledReason === undefined, ['X', 'act']),
-    ...when(focus !== 'writers', ['Enter', enterLabel]),
+    ...when(!hasOwnKeys, ...local),
     ['l', 'events'],
     ['E', 'log'],
     ...when(isWide, ['W', 'writers']),
@@ -101,40 +100,7 @@ function describeEsc(state: UiState, { mode }: Frame['host']): string | undefine
   return listPanesHiddenByDigit(state).length > 0 ? 'unhide panes' : undefined;
 }
 
-function listOverlayKeys(overlay: Exclude<OverlayState, { kind: 'none' }>, isConfirming: boolean): readonly KeyHint[] {
-  // While the user types a confirmation, `q` is text and does not quit.
-  if (overlay.kind === 'actionRun' && isConfirming) return confirmKeys;
-  if (overlay.kind === 'help' && overlay.isSecondPage)
-    return [back, quit, ['Tab', 'main keys'], ...scrollKeys.slice(1)];
-  const hints = overlay.kind === 'diagnostic' && overlay.question !== undefined ? runKeys : overlayKeys[overlay.kind];
-  return hints.toSpliced(1, 0, quit);
-}
-
 const quit: KeyHint = ['q', 'quit'];
-const back: KeyHint = ['Esc', 'back'];
-const run: KeyHint = ['Enter', 'run'];
-const choose: KeyHint = ['Up Down', 'choose'];
-
-const scrollKeys: readonly KeyHint[] = [back, ['Up Down', 'scroll'], ['g G', 'top, bottom']];
-const runKeys: readonly KeyHint[] = [run, back];
-const confirmKeys: readonly KeyHint[] = [run, ['Esc', 'cancel']];
-
-const overlayKeys: Readonly<Record<Exclude<OverlayState['kind'], 'none'>, readonly KeyHint[]>> = {
-  help: [back, ['Tab', 'more keys'], ['Up Down', 'scroll']],
-  detail: scrollKeys,
-  advice: [...scrollKeys, ['y', 'copy']],
-  log: [back, ['Enter', 'open, close'], ['b', 'jump'], ['/', 'filter'], ['y', 'copy']],
-  metrics: [back, ['Enter', 'series'], ['/', 'filter'], ['y', 'copy for config']],
-  serverLog: [back, ['Enter', 'whole line'], ['/', 'filter'], ['y', 'copy']],
-  writer: scrollKeys,
-  columns: [back, choose, ['Space', 'on, off, by width']],
-  diagnostics: [back, choose, run, ['a-z', 'run by letter']],
-  diagnostic: scrollKeys,
-  actions: [back, choose, ['Enter', 'show plan']],
-  actionRun: scrollKeys,
-  view: [back, ['y', 'copy these lines'], ...scrollKeys.slice(1)],
-  prompt: [],
-};
 
 function drawHints(hints: readonly KeyHint[], columns: number): Span[] {
   const spans: Span[] = [];
@@ -149,18 +115,8 @@ function drawHints(hints: readonly KeyHint[], columns: number): Span[] {
   return spans;
 }
 
-const promptLabels: Readonly<Record<PromptState['purpose'], string>> = {
-  mark: 'mark name (optional): ',
-  filter: 'filter: ',
-  family: 'filter by name or help: ',
-  line: 'filter: ',
-  jump: 'jump to (14:01, -5m): ',
-  interval: 'interval in seconds: ',
-};
-
 /** Keeps the end of the input visible. `_` is the cursor. */
-function drawPrompt({ purpose, text }: PromptState, { display, columns }: Area): Line {
-  const label = promptLabels[purpose];
+function drawPrompt({ label, text }: PromptState, { display, columns }: Area): Line {
   const keys = '  Enter ok  Esc cancel';
   const hint = columns >= label.length + keys.length + 20 ? keys : '';
   const typed = [...sanitize(text, display)];

@@ -3,7 +3,9 @@ import { memo, type ReactElement } from 'react';
 import { selectTimeScale } from '../charts/charts.ts';
 import { drawAxis } from '../charts/time-axis.tsx';
 import { countBuckets, spreadBuckets, type TimeScale } from '../charts/time-scale.ts';
+import { listZoomKeys } from '../keys/key.ts';
 import { type Area, type Line, type PaneContext, pickArea, type Span } from '../pane.ts';
+import type { StackedPaneRecord } from '../records.ts';
 import { Lines } from '../widgets/lines.tsx';
 import { cell, drawTitle, row, sanitize, span } from '../widgets/row.ts';
 
@@ -19,6 +21,15 @@ type LeadersProps = {
 export const Leaders = memo(function Leaders(props: LeadersProps): ReactElement {
   return <Lines area={props.area} lines={drawLeaders(props)} />;
 }, isDeepStrictEqual);
+
+export const leadersPane: StackedPaneRecord = {
+  title: 'leaders',
+  digit: '9',
+  position: 30,
+  requestRows: () => [],
+  render: (context) => <Leaders {...selectLeaders(context)} />,
+  keys: listZoomKeys,
+};
 
 export function selectLeaders(context: PaneContext): LeadersProps {
   const { view } = context;

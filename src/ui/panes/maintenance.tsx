@@ -6,7 +6,9 @@ import { planDefrag } from '../../model/maintenance/defrag-plan.ts';
 import type { ClusterView, MemberView } from '../../model/view/view.ts';
 import { formatBytes, formatRatio, joinLabels } from '../../util/format.ts';
 import { sumBy } from '../../util/math.ts';
+import { listZoomKeys } from '../keys/key.ts';
 import { type Area, type Line, type PaneContext, pickArea, type Span } from '../pane.ts';
+import type { StackedPaneRecord } from '../records.ts';
 import { Lines } from '../widgets/lines.tsx';
 import { cell, drawText, drawTitle, row, sanitize } from '../widgets/row.ts';
 
@@ -17,9 +19,18 @@ type Item = { readonly label: string; readonly text: string; readonly isDue?: bo
 const labelColumns = 8;
 
 /** Hints on draining, the quota and defragmentation. Unless zoomed, it shows only the hints that are due. */
-export const MaintenancePane = memo(function MaintenancePane(props: MaintenanceProps): ReactElement {
+export const MaintenanceHints = memo(function MaintenanceHints(props: MaintenanceProps): ReactElement {
   return <Lines area={props.area} lines={drawMaintenance(props)} />;
 }, isDeepStrictEqual);
+
+export const maintenancePane: StackedPaneRecord = {
+  title: 'maintenance',
+  digit: '8',
+  position: 20,
+  requestRows: (context, { columns }) => [{ priority: 'due', min: countMaintenanceRows({ ...context, columns }) }],
+  render: (context) => <MaintenanceHints {...selectMaintenance(context)} />,
+  keys: listZoomKeys,
+};
 
 export function selectMaintenance(context: PaneContext): MaintenanceProps {
   const { view, diagnosis, state } = context;
@@ -29,7 +40,7 @@ export function selectMaintenance(context: PaneContext): MaintenanceProps {
   const items = [drain, describeQuota(view), describeDefrag(view)].flatMap((item) =>
     item && (item.isDue || state.zoomed) ? [item] : [],
   );
-  return { area: pickArea(context), title: drawTitle(context, 'may', 'Maintenance'), items };
+  return { area: pickArea(context), title: drawTitle(context, 'maintenance', 'Maintenance'), items };
 }
 
 /** The pane is hidden while there is a problem, because the advice then says what not to do. */

@@ -7,7 +7,6 @@ import { describeWriteTarget, type WriterView } from '../../model/view/writes-vi
 import { fitText, measureWidth } from '../../text/width.ts';
 import { formatBytes, formatPerSecond, formatRatio } from '../../util/format.ts';
 import { clamp } from '../../util/math.ts';
-import type { LayoutNeeds } from '../layout.ts';
 import { type Area, type Line, type PaneContext, pickArea, type Span, type Tone } from '../pane.ts';
 import type { WriterSort } from '../state.ts';
 import { formatElapsed } from '../widgets/format.ts';
@@ -46,11 +45,9 @@ export const Writers = memo(function Writers(props: WritersProps): ReactElement 
 /** The charts of problems that writes can cause. */
 const writeCharts: ReadonlySet<AnyChart> = new Set(['load', 'database', 'slow-requests', 'backlog'] as const);
 
-export function getWritersPriority({ view, diagnosis: { badge, chart } }: PaneContext): LayoutNeeds['writers'] {
-  const { writes, members } = view;
-  if (!writes?.writers.length) return 'none';
-  const isAllUp = members.every(({ access }) => access !== 'down');
-  return badge.level !== 'ok' && writeCharts.has(chart) && isAllUp ? 'urgent' : 'normal';
+/** Whether the writers can be the cause of the current problem. */
+export function canExplainProblem({ view, diagnosis: { badge, chart } }: PaneContext): boolean {
+  return badge.level !== 'ok' && writeCharts.has(chart) && view.members.every(({ access }) => access !== 'down');
 }
 
 /** The rows of the zoomed pane. They grow in steps, so that the readers below rarely move. */
@@ -94,7 +91,7 @@ const minColumnsForResources = 60;
 /** A narrow pane has the resource only of an unnamed writer, or of the main one during a burst or problem. */
 function listResources(writer: ListedWriter, context: PaneContext): readonly string[] {
   const { state, columns, diagnosis } = context;
-  const isNotable = getWritersPriority(context) === 'urgent' || diagnosis.notes.length > 0;
+  const isNotable = canExplainProblem(context) || diagnosis.notes.length > 0;
   const isCulprit = isNotable && isHeavy(writer) && writer.share >= minWriterShare;
   if (!state.zoomed && columns < minColumnsForResources && writer.writer !== undefined && !isCulprit) return [];
   return writer.isMerged ? [`mostly ${writer.resource}`] : [describeWriteTarget(writer), writer.resource];

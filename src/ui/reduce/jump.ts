@@ -1,6 +1,6 @@
 import { dayMs, formatClock, formatDay, parseTimeOfDay, resolveTimeOfDay } from '../../util/time.ts';
-import { type JumpTime, type UiState, withMessage } from '../state.ts';
-import type { ReducerContext } from './action.ts';
+import type { Host } from '../host.ts';
+import { closeOverlay, type JumpTime, type UiState, withMessage } from '../state.ts';
 
 /** `index` is undefined if the time is outside the samples. `problem` says why no sample has that time. */
 type JumpResult = { readonly index?: number; readonly problem?: string };
@@ -17,13 +17,24 @@ export function parseJumpTime(text: string, fromAt: number): JumpTime | undefine
   return msOfDay === undefined ? undefined : { text, msOfDay: msOfDay + secondMs - 1 };
 }
 
+/** Returns the samples that a step can reach. In a replay, they extend beyond the history. */
+export function getReach({ monitor, playback }: Host): { readonly first: number; readonly last: number } {
+  return playback ? { first: 0, last: playback.last } : { first: monitor.oldest, last: monitor.newest };
+}
+
+/** Returns the time of each sample in the history (epoch ms). */
+export function listSampleTimes({ monitor }: Host): readonly number[] {
+  const { oldest, newest } = monitor;
+  return Array.from({ length: newest - oldest + 1 }, (_, index) => monitor.momentAt(oldest + index)?.at ?? []).flat();
+}
+
 /** Pauses at a time in the history. A replay looks for any other time in its recording. */
-export function jumpTo(state: UiState, time: JumpTime, context: ReducerContext): UiState {
-  const { oldest, newest, isReplay } = context;
-  const { index, problem } = locateTime(time, context.listTimes(), (state.paused ?? newest) - oldest, 'history');
-  const closed: UiState = { ...state, overlay: { kind: 'none' } };
+export function jumpTo(state: UiState, time: JumpTime, host: Host): UiState {
+  const { oldest, newest } = host.monitor;
+  const { index, problem } = locateTime(time, listSampleTimes(host), (state.paused ?? newest) - oldest, 'history');
+  const closed = closeOverlay(state);
   // A time of day can occur again in the part of the recording that the history lacks.
-  if (isReplay && (index === undefined || 'msOfDay' in time)) return { ...closed, jumpRequest: time };
+  if (host.playback && (index === undefined || 'msOfDay' in time)) return { ...closed, jumpRequest: time };
   const moved = index === undefined ? state : { ...closed, paused: oldest + index };
   return problem === undefined ? moved : withMessage(moved, problem, 'warning');
 }

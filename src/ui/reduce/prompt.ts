@@ -1,8 +1,14 @@
-import { getOpenPrompt, type PromptState, type UiState, withMessage, withPrompt } from '../state.ts';
+import { type PromptState, type UiState, withList, withMessage } from '../state.ts';
 import type { ReducerContext, Reducers } from './action.ts';
-import { updateBrowser } from './expandable-lists.ts';
-import { jumpTo, parseJumpTime } from './jump.ts';
-import { updateServerLog } from './server-log.ts';
+import { jumpTo, listSampleTimes, parseJumpTime } from './jump.ts';
+
+const promptLabels: Readonly<Record<PromptState['purpose'], string>> = {
+  mark: 'mark name (optional): ',
+  filter: 'filter: ',
+  listFilter: 'filter: ',
+  jump: 'jump to (14:01, -5m): ',
+  interval: 'interval in seconds: ',
+};
 
 const maxPromptLength = 200;
 const minIntervalSeconds = 0.5;
@@ -13,35 +19,45 @@ export const promptReducers: Reducers = {
   erase: (state) => editPrompt(state, (before) => [...before].slice(0, -1).join('')),
   eraseAll: (state) => editPrompt(state, () => ''),
   submit(state, _, context) {
-    const prompt = getOpenPrompt(state);
-    return prompt ? submit(withPrompt(state, undefined), prompt.purpose, prompt.text.trim(), context) : state;
+    const { prompt } = state;
+    return prompt ? submit({ ...state, prompt: undefined }, prompt.purpose, prompt.text.trim(), context) : state;
   },
 };
 
-function editPrompt(state: UiState, change: (before: string) => string): UiState {
-  const prompt = getOpenPrompt(state);
-  if (!prompt) return state;
-  const text = change(prompt.text);
-  // A filter applies while it is typed.
-  const filter = prompt.purpose === 'filter' ? text.trim() : state.filter;
-  return withPrompt({ ...state, filter }, { ...prompt, text });
+export function createPrompt(purpose: PromptState['purpose'], label = promptLabels[purpose]): PromptState {
+  return { purpose, label, text: '' };
 }
 
-function submit(state: UiState, purpose: PromptState['purpose'], text: string, context: ReducerContext): UiState {
+/** A filter applies while it is typed, so canceling its prompt clears it. */
+export function cancelPrompt(state: UiState): UiState {
+  return { ...editPrompt(state, () => ''), prompt: undefined };
+}
+
+function editPrompt(state: UiState, change: (before: string) => string): UiState {
+  const { prompt } = state;
+  if (!prompt) return state;
+  const text = change(prompt.text);
+  const edited = { ...state, prompt: { ...prompt, text } };
+  if (prompt.purpose === 'filter') return { ...edited, filter: text.trim() };
+  return prompt.purpose === 'listFilter' ? withList(edited, { filter: text.trim() }) : edited;
+}
+
+function submit(
+  state: UiState,
+  purpose: PromptState['purpose'],
+  text: string,
+  { host, view }: ReducerContext,
+): UiState {
   switch (purpose) {
     case 'filter':
       return { ...state, filter: text, scroll: { ...state.scroll, events: 0 } };
-    case 'family':
-      return updateBrowser(state, { filter: text });
-    case 'line':
-      return updateServerLog(state, { filter: text });
     case 'jump': {
       // On a live screen, -5m means five minutes ago.
-      const shownAt = context.isReplay || text.startsWith('+') ? context.view?.at : undefined;
-      const time = parseJumpTime(text, shownAt ?? context.listTimes().at(-1) ?? 0);
+      const shownAt = host.playback || text.startsWith('+') ? view?.at : undefined;
+      const time = parseJumpTime(text, shownAt ?? listSampleTimes(host).at(-1) ?? 0);
       if (text === '') return withMessage(state, 'no time given', 'warning');
       if (time === undefined) return withMessage(state, `invalid time "${text}"; use 14:01 or -5m`, 'warning');
-      return jumpTo(state, time, context);
+      return jumpTo(state, time, host);
     }
     case 'interval':
       if (parseTypedInterval(text) === undefined)
@@ -51,6 +67,7 @@ function submit(state: UiState, purpose: PromptState['purpose'], text: string, c
           'warning',
         );
       return state;
+    case 'listFilter':
     case 'mark':
       return state;
   }

@@ -1,24 +1,16 @@
 import { blankView, type ClusterView } from '../../model/view/view.ts';
 import { getChart, pickNextChart } from '../charts/charts.ts';
-import { listAllColumns } from '../members/columns.ts';
-import { type SortColumn, type UiState, withMessage, writerSorts } from '../state.ts';
+import { listAllColumns, listSortColumns } from '../members/columns.ts';
+import { type SortColumn, withMessage } from '../state.ts';
 import type { Reducers } from './action.ts';
 
 export const viewReducers: Reducers = {
-  sort(state, { by }, { sortColumns, view }) {
-    if (state.focus === 'writers') {
-      const sort = cycle(writerSorts, state.writers.sort, by);
-      const title = sort === 'weight' ? 'load' : sort;
-      return withMessage({ ...state, writers: { ...state.writers, sort } }, `sorted by ${title}`);
-    }
+  sort(state, { by }, { view, columns, display }) {
+    const sortColumns: readonly SortColumn[] = view ? listSortColumns(view, columns, state.columns, display) : ['name'];
     const column = cycle(sortColumns, state.sort.column, by);
     return withMessage({ ...state, sort: { ...state.sort, column } }, `sorted by ${getSortTitle(column, view)}`);
   },
-  invert(state) {
-    const sorted = state.focus === 'writers' ? 'writers' : 'sort';
-    return { ...state, [sorted]: { ...state[sorted], inverted: !state[sorted].inverted } };
-  },
-  toggleColumn: (state, _, { view }) => toggleColumn(state, view),
+  invert: (state) => ({ ...state, sort: { ...state.sort, inverted: !state.sort.inverted } }),
   window(state, _, { view }) {
     const windowSeconds = cycle(windowSizes, floorToWindow(view?.windowSeconds ?? state.windowSeconds), 1);
     return withMessage({ ...state, windowSeconds }, `window ${windowSeconds} s`);
@@ -44,20 +36,12 @@ function getSortTitle(column: SortColumn, view: ClusterView | undefined): string
   return listAllColumns(view).find(({ key }) => key === column)?.title ?? column;
 }
 
-function toggleColumn(state: UiState, view: ClusterView | undefined): UiState {
-  if (state.overlay.kind !== 'columns') return state;
-  const key = listAllColumns(view)[state.overlay.cursor]?.key;
-  if (key === undefined) return state;
-  const { [key]: isOn, ...others } = state.columns;
-  // Cycles through automatic, off and on.
-  return { ...state, columns: isOn ? others : { ...others, [key]: isOn === false } };
-}
-
 function floorToWindow(seconds: number): number {
   return windowSizes.findLast((size) => size <= seconds) ?? windowSizes[0] ?? seconds;
 }
 
-function cycle<T>(list: readonly T[], current: T, by: number): T {
+/** Returns the item `by` places after the current one, and wraps around. */
+export function cycle<T>(list: readonly T[], current: T, by: number): T {
   const index = list.indexOf(current);
   const next = index < 0 ? list[by > 0 ? 0 : list.length - 1] : list[(index + by + list.length) % list.length];
   return next ?? current;

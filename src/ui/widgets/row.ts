@@ -1,8 +1,8 @@
+import type { PaneId } from '../../model/view/view-options.ts';
 import { clean, cleanAscii, joinPrintable, type PrintableText } from '../../text/clean.ts';
 import { fitText, measureWidth, wrapText } from '../../text/width.ts';
 import { sumBy } from '../../util/math.ts';
 import type { Display, Line, PaneContext, Span, Tone } from '../pane.ts';
-import type { PaneId } from '../state.ts';
 
 /** Makes external text printable on this terminal. Call it before measuring, truncating or wrapping the text. */
 export function sanitize(text = '', display: Display): PrintableText {

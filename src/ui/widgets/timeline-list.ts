@@ -9,12 +9,13 @@ import { formatClock } from '../../util/time.ts';
 import type { Area, Line, PaneContext, Span, Tone } from '../pane.ts';
 import type { UiState } from '../state.ts';
 import { formatElapsed } from './format.ts';
+import { type ListRow, locateCursor } from './list.ts';
 import { drawMarker, severityToMarker } from './markers.ts';
 import { createEventFilter } from './member-events.ts';
 import { cell, drawText, measureSpans, row, sanitize, span } from './row.ts';
 
 /** Lists ongoing entries, worst first, then finished ones, newest first. The filter also searches their events. */
-function filterTimeline(view: ClusterView, filter: string, ongoingOnly = false): readonly TimelineEntry[] {
+function filterTimeline(view: ClusterView, filter: string, { ongoingOnly = false } = {}): readonly TimelineEntry[] {
   const matches = createEventFilter(filter, view);
   const found = (view.timeline ?? []).filter(
     (entry) =>
@@ -28,31 +29,22 @@ function filterTimeline(view: ClusterView, filter: string, ongoingOnly = false):
 
 /** The entries of the events pane. Only the event log has etcdoc's notes about itself. */
 export const listPaneEntries = (view: ClusterView, { filter, ongoingOnly }: UiState): readonly TimelineEntry[] =>
-  filterTimeline(view, filter, ongoingOnly).filter((entry) => !isAboutMonitor(entry));
+  filterTimeline(view, filter, { ongoingOnly }).filter((entry) => !isAboutMonitor(entry));
 
 /** A row of the event log: a timeline entry, or one event of an expanded entry. */
-export type LogRow = { readonly key: string; readonly entry: TimelineEntry; readonly event?: EventEntry | undefined };
+export type LogRow = ListRow & { readonly entry: TimelineEntry; readonly event?: EventEntry | undefined };
 
-/** The cursor falls back to the first row if the selected one is gone. */
-export function listLogRows(
-  view: ClusterView,
-  { filter, overlay }: UiState,
-): { rows: readonly LogRow[]; cursor: number } {
-  const { selectedKey, expanded = [] } = overlay.kind === 'log' ? overlay : {};
-  const rows = filterTimeline(view, filter).flatMap((entry): LogRow[] => {
-    const events = expanded.includes(entry.id) ? entry.events : [];
-    return [{ key: entry.id, entry }, ...events.map((event, index) => ({ key: `${entry.id} ${index}`, entry, event }))];
+export function listLogRows(view: ClusterView, { filter, list }: UiState): readonly LogRow[] {
+  return filterTimeline(view, filter).flatMap((entry): LogRow[] => {
+    const events = list.expanded.includes(entry.id) ? entry.events : [];
+    const children = events.map((event, index) => ({ key: `${entry.id} ${index}`, parentKey: entry.id, entry, event }));
+    return [{ key: entry.id, entry }, ...children];
   });
-  const cursor = rows.findIndex(({ key }) => key === selectedKey);
-  return { rows, cursor: Math.max(0, cursor) };
 }
 
 /** Returns the entry that keys act on: the event log's selection, or the top row of the focused events pane. */
 export function findSelectedEntry(view: ClusterView, state: UiState): TimelineEntry | undefined {
-  if (state.overlay.kind === 'log') {
-    const { rows, cursor } = listLogRows(view, state);
-    return rows[cursor]?.entry;
-  }
+  if (state.overlay.kind === 'log') return locateCursor(listLogRows(view, state), state.list).selected?.entry;
   if (state.focus !== 'events') return undefined;
   const listed = listPaneEntries(view, state);
   return listed[Math.min(state.scroll.events ?? 0, listed.length - 1)];

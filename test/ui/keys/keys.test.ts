@@ -1,7 +1,8 @@
 import type { Key } from 'ink';
 import { describe, expect, test } from 'vitest';
-import { findKeyBinding, formatKeyName, keymap, listKeyHelp } from '../../../src/ui/keys/keymap.ts';
+import { formatKeyName, listKeyHelp } from '../../../src/ui/keys/keymap.ts';
 import { parseKeyNames, toTypedCharacter } from '../../../src/ui/keys/terminal-input.ts';
+import { keymap, overlays, paneList } from '../../../src/ui/registry.ts';
 
 const noKey: Key = {
   upArrow: false,
@@ -64,19 +65,25 @@ describe('the keymap', () => {
     expect(keys.length).toBe(new Set(keys).size);
   });
 
+  test('has the opener of every pane and overlay, in its group', () => {
+    const openers = [...paneList, ...Object.values(overlays)].flatMap(({ opener }) => opener ?? []);
+    expect(openers.length).toBeGreaterThan(5);
+    for (const { keys, group } of openers) expect(keymap).toContainEqual(expect.objectContaining({ keys, group }));
+  });
+
   test('has every key of the design', () => {
     const designed =
       '? h q ctrl-c esc space p Z z [ ] T t { } b end L + - d r ctrl-l up down j k pageup pagedown home g G tab shift-tab 1 2 3 4 5 6 7 8 9 e enter s < > I f / n N w c A m a x l y o R H v ctrl-z D';
-    expect(designed.split(' ').filter((key) => findKeyBinding(key) === undefined)).toEqual([]);
+    expect(designed.split(' ').filter((key) => !keymap.some(({ keys }) => keys.includes(key)))).toEqual([]);
   });
 
   test('describes each key for help and README', () => {
-    for (const { key, help, group } of listKeyHelp()) {
+    for (const { key, help, group } of listKeyHelp(keymap)) {
       expect(key).not.toBe('');
       expect(help.length).toBeGreaterThan(3);
       expect(group).not.toBe('');
     }
-    expect(listKeyHelp().find(({ help }) => help === 'sample now')).toMatchObject({
+    expect(listKeyHelp(keymap).find(({ help }) => help === 'sample now')).toMatchObject({
       key: 'r',
       help: 'sample now',
       group: 'time',

@@ -3,14 +3,13 @@ import { describe, expect, test } from 'vitest';
 import type { UnknownValue } from '../../../src/model/core/reading.ts';
 import type { Cause } from '../../../src/model/view/cause.ts';
 import type { ClusterView, MemberView } from '../../../src/model/view/view.ts';
-import { overlays } from '../../../src/ui/overlays/overlays.tsx';
 import { quoteShellArg } from '../../../src/util/strings.ts';
 import { makeCause } from '../../model/make-cause.ts';
 import { makePaneMember, makePaneView, makeSlowDiskView, toScreenText } from '../panes/fixtures.ts';
-import { makeOverlayProps } from './fixtures.ts';
+import { drawOverlay } from './fixtures.ts';
 
 const renderPage = (shown: ClusterView, columns = 80) =>
-  toScreenText(overlays.advice(makeOverlayProps({ view: shown, columns, rows: 80 })));
+  toScreenText(drawOverlay({ kind: 'advice' }, { view: shown, columns, rows: 80 }));
 const renderCausePage = (cause: Partial<Cause>, columns?: number) =>
   renderPage(makeSlowDiskView({ causes: [makeCause(cause)] }), columns);
 

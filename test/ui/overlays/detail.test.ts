@@ -4,13 +4,12 @@ import { createMonitor } from '../../../src/model/monitor.ts';
 import { createShape } from '../../../src/model/sample/metric-set.ts';
 import type { MetricsSample } from '../../../src/model/sample/sample.ts';
 import type { MemberView } from '../../../src/model/view/view.ts';
-import { overlays } from '../../../src/ui/overlays/overlays.tsx';
-import type { OverlayProps } from '../../../src/ui/overlays/page.ts';
+import type { OverlayProps } from '../../../src/ui/records.ts';
 import { defaultUiState, makePaneMember, makePaneReading, makePaneView, toScreenText } from '../panes/fixtures.ts';
-import { makeOverlayProps } from './fixtures.ts';
+import { drawOverlay } from './fixtures.ts';
 
 const renderDetail = (given: Partial<OverlayProps>) =>
-  toScreenText(overlays.detail(makeOverlayProps({ rows: 80, ...given })));
+  toScreenText(drawOverlay({ kind: 'detail' }, { rows: 80, ...given }));
 const renderMemberDetail = (changes: Partial<MemberView>, sample: Partial<MemberView['sample']>, columns = 100) => {
   const base = makePaneMember('a', 'cp-1', changes);
   return renderDetail({ view: makePaneView([{ ...base, sample: { ...base.sample, ...sample } }]), columns });

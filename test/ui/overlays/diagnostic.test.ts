@@ -1,9 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import type { DiagnosticEvent, DiagnosticResult } from '../../../src/model/core/diagnostic.ts';
 import { severityLabels } from '../../../src/model/core/severity.ts';
-import { overlays } from '../../../src/ui/overlays/overlays.tsx';
-import { defaultUiState, listTones, toLineTexts, toScreenText } from '../panes/fixtures.ts';
-import { makeOverlayProps } from './fixtures.ts';
+import { listTones, toLineTexts, toScreenText } from '../panes/fixtures.ts';
+import { drawOverlay } from './fixtures.ts';
 
 const result: DiagnosticResult = {
   id: 'hashkv',
@@ -22,10 +21,8 @@ const result: DiagnosticResult = {
   data: {},
 };
 
-const renderLines = (events: readonly DiagnosticEvent[], running: boolean) => {
-  const state = { ...defaultUiState, overlay: { kind: 'diagnostic', id: 'hashkv', events, running } } as const;
-  return overlays.diagnostic(makeOverlayProps({ state }));
-};
+const renderLines = (events: readonly DiagnosticEvent[], running: boolean) =>
+  drawOverlay({ kind: 'diagnostic', id: 'hashkv', events, running });
 const makeProgress = (done: number, total: number, text: string): DiagnosticEvent => ({
   kind: 'progress',
   done,
@@ -67,7 +64,7 @@ describe('a running diagnostic', () => {
 
 test('a prompt is shown alone with its keys', () => {
   const overlay = { kind: 'diagnostic', id: 'hashkv', events: [], running: true, question: 'It writes 10M.' } as const;
-  const text = toScreenText(overlays.diagnostic(makeOverlayProps({ state: { ...defaultUiState, overlay } })));
+  const text = toScreenText(drawOverlay(overlay));
   expect(text).toMatch(/^Diagnostic: compare content\nIt writes 10M\.\n\nEnter runs it {3}Esc cancels/m);
   expect(text).not.toContain('running');
 });

@@ -3,7 +3,9 @@ import { buildMetricPages } from '../../../src/model/metrics/families.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
 import type { Host } from '../../../src/ui/host.ts';
-import type { OverlayProps } from '../../../src/ui/overlays/page.ts';
+import type { OverlayProps } from '../../../src/ui/records.ts';
+import { getOpenOverlay } from '../../../src/ui/registry.ts';
+import type { OverlayState } from '../../../src/ui/state.ts';
 import { makeFakeMonitor } from '../fake-monitor.ts';
 import { makePaneContext, makeSlowDiskView } from '../panes/fixtures.ts';
 
@@ -72,4 +74,12 @@ function makeOverlayHost(view: ClusterView, samples: readonly ClusterSample[] = 
 export function makeOverlayProps(changes: Partial<OverlayProps> = {}): OverlayProps {
   const view = changes.view ?? makeSlowDiskView();
   return { ...makePaneContext({ view, columns: 80, rows: 24 }), host: makeOverlayHost(view), ...changes };
+}
+
+/** Draws an overlay through its record. */
+export function drawOverlay(overlay: OverlayState, changes: Partial<OverlayProps> = {}) {
+  const props = makeOverlayProps(changes);
+  const state = { ...props.state, overlay };
+  const open = getOpenOverlay(state);
+  return open?.record.draw({ ...props, state }, open.overlay) ?? [];
 }

@@ -3,18 +3,14 @@ import { renderScreenText } from '../../../src/ui/dashboard.tsx';
 import { listKeyHelp } from '../../../src/ui/keys/keymap.ts';
 import { formatColumnHeader } from '../../../src/ui/members/cells.ts';
 import { fitTableShape } from '../../../src/ui/members/columns.ts';
-import { drawHelp } from '../../../src/ui/overlays/help.ts';
+import { keymap } from '../../../src/ui/registry.ts';
 import { makeScreen } from '../make-screen.ts';
-import { defaultUiState, makeSlowDiskView, toScreenText } from '../panes/fixtures.ts';
+import { makeSlowDiskView, toScreenText } from '../panes/fixtures.ts';
 import { colorDisplay, hasTone, makeFrame, renderAnsiScreen } from '../render.ts';
-import { makeOverlayProps } from './fixtures.ts';
+import { drawOverlay } from './fixtures.ts';
 
 const drawPage = (isSecondPage: boolean, columns: number, rows: number) =>
-  toScreenText(
-    drawHelp(
-      makeOverlayProps({ columns, rows, state: { ...defaultUiState, overlay: { kind: 'help', isSecondPage } } }),
-    ),
-  );
+  toScreenText(drawOverlay({ kind: 'help', isSecondPage }, { columns, rows }));
 
 test('the first page fits 80x24, even below the three header lines of a maintenance', () => {
   const text = drawPage(false, 80, 19);
@@ -26,12 +22,12 @@ test('the first page fits 80x24, even below the three header lines of a maintena
 
 test('all main keys are in sight at 100x15', () => {
   const text = drawPage(false, 100, 10);
-  for (const { summary = '' } of listKeyHelp()) expect(text).toContain(summary);
+  for (const { summary = '' } of listKeyHelp(keymap)) expect(text).toContain(summary);
 });
 
 test('the second page has the digits, the states, and the other keys except the rare ones', () => {
   const [first, second] = [drawPage(false, 99, 300), drawPage(true, 99, 300)];
-  for (const { help, summary, isRare } of listKeyHelp()) {
+  for (const { help, summary, isRare } of listKeyHelp(keymap)) {
     if (summary !== undefined) continue;
     expect(second.includes(`  ${help}`), help).toBe(!isRare);
     expect(first).not.toContain(`  ${help}`);

@@ -6,7 +6,7 @@ import { parseMetrics } from '../../../src/etcd/metrics/parse-metrics.ts';
 import { parseDeclarations } from '../../../src/etcd/metrics/scrape.ts';
 import { buildMetricPages, getFamilyQuery } from '../../../src/model/metrics/families.ts';
 import { collectedFamilies } from '../../../src/model/metrics/registry.ts';
-import { formatFamilyConfig } from '../../../src/ui/widgets/family-list.ts';
+import { formatFamilyConfig } from '../../../src/ui/overlays/metric-families.ts';
 import { fixturePages } from '../../etcd/metrics/fixture-pages.ts';
 
 function buildPages(text: string, wanted?: ReadonlySet<string>) {

@@ -1,8 +1,8 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { optionalColumns } from '../../../src/ui/members/columns.ts';
-import { overlays } from '../../../src/ui/overlays/overlays.tsx';
-import { drawPage, drawPageAtCursor, type OverlayProps } from '../../../src/ui/overlays/page.ts';
+import { drawPage, drawPageAtCursor } from '../../../src/ui/overlays/page.ts';
+import { overlays } from '../../../src/ui/registry.ts';
 import type { OverlayState } from '../../../src/ui/state.ts';
 import { row, span } from '../../../src/ui/widgets/row.ts';
 import {
@@ -14,12 +14,10 @@ import {
   makePaneView,
   toLineTexts,
 } from '../panes/fixtures.ts';
-import { makeOverlayProps } from './fixtures.ts';
-
-type OpenOverlay = Exclude<OverlayState, { kind: 'none' | 'prompt' }>;
+import { drawOverlay, makeOverlayProps } from './fixtures.ts';
 
 /** One state for each overlay that a user can open with a key or two. */
-const shown: readonly OpenOverlay[] = [
+const shown: readonly OverlayState[] = [
   ...(['help', 'detail', 'advice', 'log', 'metrics', 'view'] as const).map((kind) => ({ kind })),
   { kind: 'help', isSecondPage: true },
   { kind: 'columns', cursor: 3 },
@@ -30,11 +28,6 @@ const shown: readonly OpenOverlay[] = [
   { kind: 'writer', resource: 'configmaps', writer: 'label-sync' },
   { kind: 'diagnostic', id: 'hashkv', events: [{ kind: 'progress', done: 1, total: 3, text: 'cp-1' }], running: true },
 ];
-
-function draw(overlay: OpenOverlay, given: Partial<OverlayProps> = {}) {
-  const state = { ...defaultUiState, ...given.state, overlay };
-  return overlays[overlay.kind](makeOverlayProps({ ...given, state }));
-}
 
 test('every overlay is covered', () => {
   expect([...new Set(shown.map(({ kind }) => kind))].toSorted()).toEqual(Object.keys(overlays).toSorted());
@@ -53,7 +46,7 @@ describe.each(shown)('the overlay $kind', (overlay) => {
           const hostile = { ...odd, sample: { ...odd.sample, peerUrls: [text, text], clientUrls: [], endpoint: text } };
           const hostileView = makePaneView([hostile], { events: [makeEvent('CRIT', scroll, text, text)] });
           const state = { ...defaultUiState, overlayScroll: scroll, filter: text.slice(0, 3) };
-          const lines = draw(overlay, { view: hostileView, columns, rows, state, now: scroll });
+          const lines = drawOverlay(overlay, { view: hostileView, columns, rows, state, now: scroll });
           expect(checkPaneSize(lines, makeOverlayProps({ columns, rows }))).toEqual([]);
           expect(toLineTexts(lines).join('')).not.toMatch(/\p{C}/u);
         },
@@ -62,13 +55,13 @@ describe.each(shown)('the overlay $kind', (overlay) => {
     ));
 
   test('renders without members', () => {
-    expect(checkPaneSize(draw(overlay, { view: makePaneView([]) }), makeOverlayProps())).toEqual([]);
+    expect(checkPaneSize(drawOverlay(overlay, { view: makePaneView([]) }), makeOverlayProps())).toEqual([]);
   });
 });
 
 test('the column list shows which are on, off and automatic', () => {
   const columns = { [optionalColumns[0]?.key ?? '']: true, [optionalColumns[1]?.key ?? '']: false };
-  const lines = draw({ kind: 'columns', cursor: 2 }, { state: { ...defaultUiState, columns } });
+  const lines = drawOverlay({ kind: 'columns', cursor: 2 }, { state: { ...defaultUiState, columns } });
   expect(toLineTexts(lines).map((line) => line.slice(0, 5))).toEqual(
     expect.arrayContaining(['  [x]', '  [ ]', '> [~]']),
   );
@@ -76,7 +69,7 @@ test('the column list shows which are on, off and automatic', () => {
 });
 
 test("the diagnostics list shows each one's effect on etcd and the selected one's cost", () => {
-  const [, health, hashkv, help, defrag] = toLineTexts(draw({ kind: 'diagnostics', cursor: 1 }));
+  const [, health, hashkv, help, defrag] = toLineTexts(drawOverlay({ kind: 'diagnostics', cursor: 1 }));
   expect(health).toMatch(/^ {2}h {2}health +read /);
   expect(hashkv).toMatch(/^> v +hashkv +read +compare content/);
   expect(help).toContain('Asks each member to hash its content');
@@ -85,7 +78,7 @@ test("the diagnostics list shows each one's effect on etcd and the selected one'
 
 describe('the event log', () => {
   const log = (filter: string) =>
-    toLineTexts(draw({ kind: 'log' }, { state: { ...defaultUiState, filter, ongoingOnly: true } }));
+    toLineTexts(drawOverlay({ kind: 'log' }, { state: { ...defaultUiState, filter, ongoingOnly: true } }));
 
   test('includes resolved entries even if the main screen hides them', () => {
     expect(log('').join('\n')).toMatch(/Event log {3}5 events(.|\n)*WAL fsync(.|\n)*start drain(.|\n)*unreachable/);
@@ -95,7 +88,12 @@ describe('the event log', () => {
     const { view } = makeOverlayProps({});
     const entry = view.timeline?.[0] ?? expect.fail('there is an entry');
     const timeline = Array.from({ length: 500 }, (_, id) => ({ ...entry, id: String(id), omittedEvents: 7 }));
-    const lines = toLineTexts(draw({ kind: 'log', expanded: ['0'] }, { view: { ...view, timeline } }));
+    const lines = toLineTexts(
+      drawOverlay(
+        { kind: 'log' },
+        { view: { ...view, timeline }, state: { ...defaultUiState, list: { expanded: ['0'], filter: '' } } },
+      ),
+    );
     expect(lines.join('\n')).toMatch(/last 500 events.*7 events are omitted from the middle/s);
   });
 

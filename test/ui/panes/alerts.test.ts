@@ -4,8 +4,8 @@ import type { PaneContext } from '../../../src/ui/pane.ts';
 import { countAlertRows, drawAlerts, selectAlerts } from '../../../src/ui/panes/alerts.tsx';
 import { defaultUiState, listTones, makePaneContext, makeSlowDiskView, toScreenText } from './fixtures.ts';
 
-const draw = (given: Partial<PaneContext>, namesRates = false) =>
-  drawAlerts(selectAlerts(makePaneContext({ view: makeSlowDiskView(), columns: 100, ...given }), namesRates));
+const draw = (given: Partial<PaneContext>, showsRates = false) =>
+  drawAlerts(selectAlerts(makePaneContext({ view: makeSlowDiskView(), columns: 100, ...given }), { showsRates }));
 const { compact, full } = countAlertRows(makePaneContext({ view: makeSlowDiskView(), columns: 100 }));
 
 test('a healthy cluster takes one line, which has the rates if no chart does', () => {

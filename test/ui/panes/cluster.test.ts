@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import { type MemberPlan, makeSample, startTimeMs, toMemberId } from '../../../lab/samples/samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
-import { Cluster, listClusterFigures, selectCluster } from '../../../src/ui/panes/cluster.tsx';
+import { Cluster, listClusterFigures } from '../../../src/ui/panes/cluster.tsx';
 import { renderPaneLines } from '../render.ts';
 import { makePaneContext } from './fixtures.ts';
 
@@ -49,7 +49,7 @@ const files = {
 
 function draw(columns: number, rows: number): string[] {
   const view = buildView(makeFullCluster, files);
-  const props = selectCluster(makePaneContext({ view, columns, rows }), listClusterFigures(view));
+  const props = { area: makePaneContext({ view, columns, rows }), figures: listClusterFigures(view) };
   return renderPaneLines(createElement(Cluster, props), columns);
 }
 

@@ -5,7 +5,7 @@ import { countMaintenanceRows, drawMaintenance, selectMaintenance } from '../../
 import { initialState } from '../../../src/ui/state.ts';
 import { makePaneContext, makeSlowDiskView, toLineTexts } from './fixtures.ts';
 
-const zoomedState = { ...initialState, focus: 'may', zoomed: true } as const;
+const zoomedState = { ...initialState, focus: 'maintenance', zoomed: true } as const;
 const draw = (given: Parameters<typeof makePaneContext>[0]) =>
   toLineTexts(drawMaintenance(selectMaintenance(makePaneContext(given))));
 const long = { uptimeSeconds: 86_400 };

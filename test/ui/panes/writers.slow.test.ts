@@ -2,9 +2,8 @@ import { describe, expect, test } from 'vitest';
 import { makeSample, makeWrites } from '../../../lab/samples/samples.ts';
 import { createMonitor } from '../../../src/model/monitor.ts';
 import type { WriterSample, WritesSample } from '../../../src/model/sample/writes-sample.ts';
-import type { ReducerContext } from '../../../src/ui/reduce/action.ts';
-import { reduce } from '../../../src/ui/reduce/reduce.ts';
 import { initialState, type UiState } from '../../../src/ui/state.ts';
+import { makeScreen } from '../make-screen.ts';
 import { renderReplayScreen } from '../replay/replay.ts';
 
 const makeRow = (resource: string, writer: string | undefined, puts: number, more: Partial<WriterSample> = {}) => ({
@@ -131,19 +130,7 @@ test('Enter opens the selected writer even when light writers are hidden', () =>
   if (view === undefined) throw new Error('there is a view');
   expect(view.writes?.writers.map(({ writer }) => writer)).toEqual(['often', 'rare']);
   const state: UiState = { ...initialState, focus: 'writers', writers: { sort: 'writes', inverted: true } };
-  const context: ReducerContext = {
-    ...{ view, hasProblem: false, oldest: 0, newest: 30, isReplay: false, listTimes: () => [] },
-    reach: { first: 0, last: 30 },
-    ...{
-      visiblePanes: ['members', 'writers'],
-      sortColumns: [],
-      pageRows: 5,
-      diagnostics: [],
-      actions: [],
-      advisedAction: undefined,
-    },
-  };
-  const opened = reduce(state, { kind: 'open' }, context);
+  const opened = makeScreen({ monitor, state }).press('enter');
   expect(opened.overlay).toEqual({ kind: 'writer', resource: 'pods', writer: 'often' });
 });
 

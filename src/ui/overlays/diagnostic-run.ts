@@ -3,36 +3,81 @@ import { severityLabels } from '../../model/core/severity.ts';
 import { shortenNamesInResult, shortenNamesInText } from '../../model/view/short-names.ts';
 import { fitText, measureWidth } from '../../text/width.ts';
 import { clamp } from '../../util/math.ts';
-import { diagnosticLetters } from '../keys/keymap.ts';
+import { backKey, type KeyContext, type LocalKey, scrollKeys } from '../keys/key.ts';
 import type { Line } from '../pane.ts';
+import type { OverlayProps, OverlayRecord, ScreenWatcher, WatchTools } from '../records.ts';
+import type { OverlayState, UiState } from '../state.ts';
+import { startTask } from '../task.ts';
 import { drawText, row, sanitize, span } from '../widgets/row.ts';
 import { drawSteps } from '../widgets/steps.ts';
-import { drawMenuItem, drawPage, type OverlayProps } from './page.ts';
+import { openDiagnosticsMenu } from './diagnostics-menu.ts';
+import { drawPage } from './page.ts';
 
-/** Lists each diagnostic with its effect on etcd. The selected row also shows the help, which states the cost. */
-export function drawDiagnosticMenu(props: OverlayProps): Line[] {
-  const { state, columns, host, display } = props;
-  const cursor = state.overlay.kind === 'diagnostics' ? state.overlay.cursor : 0;
-  const lines: Line[] = [];
-  let selectedLine = 0;
-  host.diagnostics.forEach((entry, index) => {
-    const selected = index === cursor;
-    if (selected) selectedLine = lines.length;
-    const text = `${diagnosticLetters.get(entry.id) ?? ' '}  ${fitText(sanitize(entry.id, display), 14)} ${entry.effect.padEnd(5)}  ${sanitize(entry.title, display)}`;
-    lines.push(drawMenuItem(text, selected, columns));
-    if (selected) lines.push(...drawText(sanitize(entry.help, display), columns, 'dim', [span('     ')]));
-  });
-  if (lines.length === 0) lines.push(row(columns, [span('no diagnostic is available here', 'dim')]));
-  const first = Math.max(0, selectedLine + 4 - (props.rows - 1));
-  return drawPage('Diagnostics', lines, first, props);
+declare module '../state.ts' {
+  interface OverlayStates {
+    diagnostic: {
+      readonly id: string;
+      /** The ID of the member whose problem is being diagnosed, or 'cluster'. */
+      readonly subject?: string | undefined;
+      readonly events: readonly DiagnosticEvent[];
+      readonly running: boolean;
+      /** The pending confirmation. */
+      readonly question?: string | undefined;
+    };
+  }
 }
+
+type DiagnosticRun = OverlayState<'diagnostic'>;
+
+/** A diagnostic runs for as long as this overlay is open. */
+export const diagnosticRunOverlay: OverlayRecord<'diagnostic'> = {
+  opener: undefined,
+  draw: drawDiagnosticRun,
+  keys: listDiagnosticRunKeys,
+  back: (context, { id }) => openDiagnosticsMenu(context, id),
+  watch: watchDiagnostic,
+  showsMembers: ({ question }) => question === undefined,
+};
+
+function listDiagnosticRunKeys({ state }: KeyContext, run: DiagnosticRun): readonly LocalKey[] {
+  const confirm = () => ({ ...state, overlay: { ...run, question: undefined } });
+  if (run.question !== undefined) return [{ keys: ['enter'], hint: ['Enter', 'run'], press: confirm }, backKey];
+  // Only Esc cancels the run, because a double press of Enter would otherwise stop it.
+  const ignoreEnter: LocalKey = { keys: ['enter'], hint: undefined, press: () => state };
+  return [backKey, ...scrollKeys, ...(run.running ? [ignoreEnter] : [])];
+}
+
+function watchDiagnostic({ host, update, notify }: WatchTools, { id }: DiagnosticRun): ScreenWatcher {
+  const updateRun = (change: (run: DiagnosticRun) => Partial<DiagnosticRun>) =>
+    update((state) => {
+      const run = findRun(state);
+      return run ? { ...state, overlay: { ...run, ...change(run) } } : state;
+    });
+  const task = startTask((signal, confirm) => host.runDiagnostic(id, signal, confirm), {
+    onPrompt: ({ text }) => updateRun(() => ({ question: text })),
+    onEvent(event, isCanceled) {
+      if (!isCanceled) updateRun(({ events }) => ({ events: [...events, event] }));
+      // A canceled diagnostic has a result only if its cleanup left something behind.
+      else if (event.kind === 'result') notify(event.result.summary, 'warning');
+    },
+    onError: (text, isCanceled) => !isCanceled && notify(text, 'warning'),
+    onEnd: (isCanceled) => !isCanceled && updateRun(() => ({ running: false })),
+  });
+  return {
+    onChange(before, after) {
+      if (findRun(before)?.question !== undefined && findRun(after)?.question === undefined) task.confirm();
+    },
+    stop: task.cancel,
+  };
+}
+
+const findRun = ({ overlay }: UiState): DiagnosticRun | undefined =>
+  overlay.kind === 'diagnostic' ? overlay : undefined;
 
 const barColumns = 24;
 
 /** Draws a diagnostic's progress, and then its verdict, summary and scrollable evidence. */
-export function drawDiagnosticRun(props: OverlayProps): Line[] {
-  const { overlay } = props.state;
-  if (overlay.kind !== 'diagnostic') return drawPage('Diagnostic', [], 0, props);
+function drawDiagnosticRun(props: OverlayProps, overlay: DiagnosticRun): Line[] {
   const title = props.host.diagnostics.find(({ id }) => id === overlay.id)?.title ?? overlay.id;
   const result = overlay.events.find((event) => event.kind === 'result')?.result;
   if (overlay.question !== undefined)

@@ -1,33 +1,26 @@
 import { getFamilyQuery, type MetricFamily, type MetricPages } from '../../model/metrics/families.ts';
 import type { MetricQuery } from '../../model/metrics/query.ts';
 import type { Labels } from '../../model/sample/metric-set.ts';
-import type { MetricsOverlay, UiState } from '../state.ts';
+import type { ListState } from '../state.ts';
+import type { ListRow } from '../widgets/list.ts';
 
 /** A row of the metrics browser: a family, or one series of an expanded family. */
-export type FamilyRow = { readonly key: string; readonly family: MetricFamily; readonly labels?: Labels | undefined };
-
-/** A filter that is being typed overrides the submitted one. */
-export const getFamilyFilter = ({ prompt, filter }: MetricsOverlay): string => prompt?.text.trim() ?? filter ?? '';
+export type FamilyRow = ListRow & { readonly family: MetricFamily; readonly labels?: Labels | undefined };
 
 /** A family is listed if its name or help contains every word of the filter. */
-export function listFamilyRows(
-  pages: MetricPages | undefined,
-  { overlay }: UiState,
-): { readonly rows: readonly FamilyRow[]; readonly cursor: number } {
-  if (pages === undefined || overlay.kind !== 'metrics') return { rows: [], cursor: 0 };
-  const words = getFamilyFilter(overlay).toLowerCase().split(/\s+/);
-  const rows = pages.families
+export function listFamilyRows(pages: MetricPages, { filter, expanded }: ListState): readonly FamilyRow[] {
+  const words = filter.toLowerCase().split(/\s+/);
+  return pages.families
     .filter(({ name, help = '' }) => words.every((word) => `${name} ${help}`.toLowerCase().includes(word)))
     .flatMap((family): FamilyRow[] => [
       { key: family.name, family },
-      ...(overlay.expanded?.includes(family.name) ? family.series : []).map((labels) => ({
+      ...(expanded.includes(family.name) ? family.series : []).map((labels) => ({
         key: `${family.name} ${formatSeriesLabels(labels)}`,
+        parentKey: family.name,
         family,
         labels,
       })),
     ]);
-  const cursor = rows.findIndex(({ key }) => key === overlay.selectedKey);
-  return { rows, cursor: Math.max(0, cursor) };
 }
 
 export const formatSeriesLabels = (labels: Labels): string =>
