@@ -54,6 +54,8 @@ const subfolderOrder: Readonly<Record<string, readonly string[]>> = {
 const pureCode = /^src\/(?:util|model|tools\/[^/]+\/model)\//;
 const outputCode = /^src\/(?:ui|report|text|tools\/[^/]+\/report)\//;
 
+const sampleSchemas = 'src/model/sample/schema/';
+
 const screenPackages = new Set(['ink', 'ink-table', 'react']);
 const screenFolders = new Set(['cli', 'ui']);
 const clocks =
@@ -86,17 +88,33 @@ export function findSubfolderViolations(sources: Sources): Violation[] {
   });
 }
 
-/** Every model and `util` must not use a package, a built-in module or the clock. */
+/**
+ * Every model and `util` must not use a package, a built-in module or the clock. The sample schemas can use zod, so
+ * other pure code can import only their types.
+ */
 export function findImpureCode(sources: Sources): Violation[] {
   return Object.entries(sources).flatMap(([path, text]) => {
     if (!pureCode.test(path)) return [];
-    const foreign = listImports(text).filter((specifier) => !specifier.startsWith('.'));
+    const isSchema = path.startsWith(sampleSchemas);
+    const foreign = listImports(text).filter(
+      (specifier) => !specifier.startsWith('.') && !(isSchema && specifier === 'zod'),
+    );
+    const schemas = isSchema ? [] : listLoadedSchemas(path, text);
     const clock = clocks.exec(lex(text).code)?.[0];
     return [
       ...foreign.map((specifier) => ({ path, problem: `imports ${specifier}` })),
+      ...schemas.map((target) => ({ path, problem: `loads ${target}: use \`import type\`` })),
       ...(clock === undefined ? [] : [{ path, problem: `reads the clock: ${clock}` }]),
     ];
   });
+}
+
+/** Only `import type` is erased. `import { type A }` still loads the file. */
+function listLoadedSchemas(path: string, text: string): string[] {
+  const withoutTypeImports = text.replace(/^import type [^;]*;/gm, '');
+  return listImports(withoutTypeImports)
+    .flatMap((specifier) => resolve(path, specifier) ?? [])
+    .filter((target) => target.startsWith(sampleSchemas));
 }
 
 const proseField = String.raw`\b(?:headline|brief|sentence|summary|title|advice|why)\??`;

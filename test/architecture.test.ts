@@ -247,6 +247,9 @@ describe('the pure model', () => {
     "import { x } from 'node:fs';",
     "import type { X } from 'node:net';",
     "import { z } from 'zod';",
+    "import { x } from './sample/schema/b.ts';",
+    "import { type X } from './sample/schema/b.ts';",
+    "import type { X } from './sample/schema/b.ts';\nimport { x } from './sample/schema/b.ts';",
     "const x = require('fs');",
     'const at = Date.now();',
     'const at = new Date();',
@@ -261,11 +264,19 @@ describe('the pure model', () => {
 
   test.each([
     "import { x } from './b.ts';",
+    "import type { x } from './sample/schema/b.ts';",
     'const at = new Date(sample.at).toISOString();',
     '/** Not Date.now(), the sample brings its time. */',
     "const text = 'performance of Date.now()';",
     'const entry = { performance: 1, at: view.performance };',
   ])('allows %s', (text) => expect(check(text)).toEqual([]));
+
+  test('lets the sample schemas load zod and each other, but no other package', () => {
+    const text = "import * as z from 'zod'; import { x } from './b.ts'; import { y } from 'js-yaml';";
+    expect(formatViolations(findImpureCode({ 'src/model/sample/schema/a.ts': text }))).toEqual([
+      'src/model/sample/schema/a.ts: imports js-yaml',
+    ]);
+  });
 });
 
 test.each([

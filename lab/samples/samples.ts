@@ -12,7 +12,7 @@ import type {
   LinearizableSample,
   Mark,
   MemberSample,
-  Relay,
+  MetricsSample,
   StatusSample,
 } from '../../src/model/sample/sample.ts';
 
@@ -40,7 +40,7 @@ export type MemberPlan = {
   /** The monotonic time of the page in ms. Defaults to that of the sample. */
   readonly mono?: number;
   readonly clock?: ClockSample;
-  readonly relay?: Relay;
+  readonly relay?: MetricsSample['relay'];
   readonly servingCertNotAfter?: number;
   readonly host?: HostSample;
   /** The member's Kubernetes node. By default it has the member's name and is ready. */

@@ -1,5 +1,6 @@
 import { joinRegexes } from '../model/core/etcd-errors.ts';
-import { type LogEvent, logEventKinds } from '../model/sample/past-sample.ts';
+import { logEventKinds } from '../model/sample/field-values.ts';
+import type { LogEvent } from '../model/sample/past-sample.ts';
 import { getMessageWithError, getPeerId } from './format-line.ts';
 import type { LogLine } from './parse/log-entry.ts';
 import type { LogPattern } from './patterns/log-pattern.ts';

@@ -1,10 +1,10 @@
 import { parseKeyScope } from '../etcd/files/keys.ts';
 import type { LineCounts } from '../model/sample/log-sample.ts';
 import type { ReaderRow } from '../model/view/readers.ts';
-import { shorten } from '../text/shorten.ts';
 import { dropLightestEntries, incrementCount } from '../util/collections.ts';
 import { parseDuration } from '../util/duration.ts';
 import { formatBytes, formatInteger } from '../util/format.ts';
+import { shorten } from '../util/shorten.ts';
 import type { LineStats } from './line-stats.ts';
 import type { LogLine } from './parse/log-entry.ts';
 import type { LogKind } from './patterns/log-pattern.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { clean, redactUrls } from '../../src/text/clean.ts';
-import { maxTextLength, shorten } from '../../src/text/shorten.ts';
+import { maxTextLength, shorten } from '../../src/util/shorten.ts';
 import { measureCpuSeconds } from '../cpu-time.ts';
 
 /** Texts that can make a regular expression backtrack. */

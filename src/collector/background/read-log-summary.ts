@@ -5,8 +5,8 @@ import { describeLargeResponses, toLineCounts } from '../../logs/slow-requests.t
 import type { LoggedProblem, LogSummary } from '../../model/sample/log-sample.ts';
 import { lookBackSeconds } from '../../model/sample/past-sample.ts';
 import { runToEnd } from '../../system/progress.ts';
-import { shorten } from '../../text/shorten.ts';
 import { formatSeconds, formatTimes } from '../../util/format.ts';
+import { shorten } from '../../util/shorten.ts';
 import type { LocalServer } from './local-servers.ts';
 import { isOwnLog } from './read-log-tail.ts';
 

@@ -26,7 +26,7 @@ import type { ClientComplaint, LoggedExit, UnfinishedStart } from '../../model/s
 import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
 import { runToEnd } from '../../system/progress.ts';
-import { shorten } from '../../text/shorten.ts';
+import { shorten } from '../../util/shorten.ts';
 import type { LocalServer } from './local-servers.ts';
 
 /** The exit reason can be followed by a dump of all goroutines. */

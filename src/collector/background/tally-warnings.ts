@@ -9,7 +9,7 @@ import { parseSlowRequest } from '../../logs/slow-requests.ts';
 import { compareSeverity } from '../../model/core/severity.ts';
 import type { LoggedWarning } from '../../model/sample/log-sample.ts';
 import { quoteLogText } from '../../text/redact-log.ts';
-import { shorten } from '../../text/shorten.ts';
+import { shorten } from '../../util/shorten.ts';
 
 /** Groups the warnings of one member as `diagnose logs` does. */
 export type WarningTally = {

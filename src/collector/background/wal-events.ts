@@ -3,7 +3,7 @@ import { readAnnouncement } from '../../etcd/files/raft-requests.ts';
 import { decodeRequestDetails } from '../../etcd/files/request-details.ts';
 import type { RaftEntry } from '../../etcd/files/wal-file.ts';
 import type { WalEvent } from '../../model/sample/past-sample.ts';
-import { shorten } from '../../text/shorten.ts';
+import { shorten } from '../../util/shorten.ts';
 
 /** Whether the entry is a put, a delete or a transaction, going by its first byte. */
 export const isKeyWrite = ({ type, data: [firstByte] }: RaftEntry): boolean =>

@@ -10,7 +10,7 @@ import type { EmptyStart } from '../../model/sample/log-sample.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
 import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
-import { shorten } from '../../text/shorten.ts';
+import { shorten } from '../../util/shorten.ts';
 import { type FindServers, type LocalServer, pickOwnServer } from './local-servers.ts';
 import type { Watcher } from './watcher.ts';
 

@@ -3,7 +3,7 @@ import { type LocalConnection, toDataLocation } from '../../etcd/wal/local-conne
 import type { PastSample } from '../../model/sample/past-sample.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
 import { errorMessage } from '../../text/errors.ts';
-import { shorten } from '../../text/shorten.ts';
+import { shorten } from '../../util/shorten.ts';
 import { type FindServers, type LocalServer, pickOwnServer } from './local-servers.ts';
 import type { LogOwner } from './read-log-past.ts';
 import type { Watcher } from './watcher.ts';

@@ -33,8 +33,8 @@ import {
 } from '../../system/guarded-fs/deferred-fs.ts';
 import { callWithDeadline } from '../../system/guarded-fs/guarded-fs.ts';
 import { listLocalAddresses } from '../../system/host-addresses.ts';
-import { shorten, shortenAll } from '../../text/shorten.ts';
 import { mapValues } from '../../util/collections.ts';
+import { shorten, shortenAll } from '../../util/shorten.ts';
 import { findLaunchChanges } from './changed-files.ts';
 import { findTruncatedWal } from './data-faults.ts';
 import { readPodError } from './kubelet-errors.ts';

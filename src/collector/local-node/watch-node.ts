@@ -2,7 +2,7 @@ import type { NodeWatcher } from '../../etcd/host/local-hosts.ts';
 import type { LocalConnection } from '../../etcd/wal/local-connection.ts';
 import { listFaults } from '../../model/commands/fault-advice.ts';
 import { countRestarts, hasResponded, isOnThisHost } from '../../model/sample/access.ts';
-import { faultEffects } from '../../model/sample/local-node.ts';
+import { faultEffects } from '../../model/sample/field-values.ts';
 import type { ClientProbe, ClusterSample, LocalNode } from '../../model/sample/sample.ts';
 import { isDue } from '../../util/time.ts';
 import type { createNodeInspector, InspectedNode, NodeQuery } from './inspect-node.ts';

@@ -9,7 +9,7 @@ import type { ComponentKind, ComponentLease, ControlPlaneSample } from '../../mo
 import type { ClusterSample } from '../../model/sample/sample.ts';
 import { waitAtMost } from '../../system/deadline.ts';
 import { errorMessage } from '../../text/errors.ts';
-import { shorten } from '../../text/shorten.ts';
+import { shorten } from '../../util/shorten.ts';
 import { createMemberlessNodes, type EtcdProbe } from './memberless-nodes.ts';
 import { guardReader, type NodeReaders } from './node-cache.ts';
 import { decodeObjectName, openShiftPrefix, type ReadValues } from './node-keys.ts';

@@ -3,7 +3,7 @@ import { seesLeader } from '../../model/sample/access.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
 import { waitAtMost } from '../../system/deadline.ts';
 import { errorMessage } from '../../text/errors.ts';
-import { shorten } from '../../text/shorten.ts';
+import { shorten } from '../../util/shorten.ts';
 import type { ReadValues } from './node-keys.ts';
 import { deniedBackoffMs, readNodes, type StoredNodes } from './read-nodes.ts';
 

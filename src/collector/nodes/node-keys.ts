@@ -2,7 +2,7 @@ import { decodeUtf8 } from '../../etcd/files/protobuf-fields.ts';
 import type { EtcdClient, ValuesRequest } from '../../etcd/transport/grpc/etcd-client.ts';
 import { toPrefixRange } from '../../etcd/transport/grpc/key-ranges.ts';
 import type { KeyRange } from '../../etcd/transport/grpc/rpcs.ts';
-import { shorten } from '../../text/shorten.ts';
+import { shorten } from '../../util/shorten.ts';
 
 /** Reads keys from one member's local data. */
 export type ReadValues = (request: ValuesRequest) => ReturnType<EtcdClient['values']>;

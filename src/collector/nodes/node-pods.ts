@@ -2,7 +2,7 @@ import { type NodeState, type PodState, parsePodState } from '../../etcd/files/k
 import { decodeUtf8 } from '../../etcd/files/protobuf-fields.ts';
 import type { MemberNode } from '../../model/sample/kubernetes-sample.ts';
 import { waitAtMost } from '../../system/deadline.ts';
-import { shorten } from '../../text/shorten.ts';
+import { shorten } from '../../util/shorten.ts';
 import { hourMs } from '../../util/time.ts';
 import type { ReadValues } from './node-keys.ts';
 import { type PodScan, type PodSource, podScanBudget, type StoredPod, startPodScan } from './pod-scan.ts';

@@ -7,8 +7,8 @@ import { hasAlarm } from '../../model/sample/alarms.ts';
 import type { PodScanSample } from '../../model/sample/kubernetes-sample.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
 import { errorMessage } from '../../text/errors.ts';
-import { shorten } from '../../text/shorten.ts';
 import { sumBy } from '../../util/math.ts';
+import { shorten } from '../../util/shorten.ts';
 import type { ReadValues } from './node-keys.ts';
 import { deniedBackoffMs } from './read-nodes.ts';
 

@@ -4,12 +4,13 @@ import { internPageShape } from '../../etcd/metrics/parse-metrics.ts';
 import { EtcdError } from '../../etcd/transport/etcd-error.ts';
 import { isGapBetween } from '../../model/history/store/elapsed-time.ts';
 import { listReportedRisks } from '../../model/maintenance/reported-risks.ts';
-import { hostCounters, hostGauges } from '../../model/sample/host-sample.ts';
+import { hostCounters, hostGauges } from '../../model/sample/field-values.ts';
 import type { MetricSet, PageShape } from '../../model/sample/metric-set.ts';
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
+import { clusterSampleSchema } from '../../model/sample/schema/cluster-sample.ts';
 import { redactUrls } from '../../text/clean.ts';
 import { isRecord } from '../../util/json.ts';
-import { fromRecordedSample, sampleSchema, seriesKeySchema, toRecordedSample } from '../recording/recording-format.ts';
+import { fromRecordedSample, seriesKeySchema, toRecordedSample } from '../recording/recording-format.ts';
 import { createV1Migration } from '../recording/v1/migrate-sample.ts';
 
 const format = 'etcdoc/member/v2';
@@ -94,10 +95,10 @@ export type ExpectedMember = {
 const schema = z.object({
   etcdoc: z.literal(format),
   instance: z.string().min(1).max(100),
-  mono: sampleSchema.shape.mono,
+  mono: clusterSampleSchema.shape.mono,
   shapes: z.array(z.array(seriesKeySchema).max(20_000)).max(2),
   samples: z
-    .array(sampleSchema.extend({ members: sampleSchema.shape.members.length(1) }))
+    .array(clusterSampleSchema.extend({ members: clusterSampleSchema.shape.members.length(1) }))
     .min(1)
     .max(2),
 });

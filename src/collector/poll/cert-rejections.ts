@@ -9,8 +9,8 @@ import type { ClusterSample, SampleError } from '../../model/sample/sample.ts';
 import { waitAtMost } from '../../system/deadline.ts';
 import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { readTrustedCas } from '../../system/pem/pem-files.ts';
-import { shorten } from '../../text/shorten.ts';
 import { joinNames } from '../../util/format.ts';
+import { shorten } from '../../util/shorten.ts';
 
 const intervalMs = 30_000;
 /** A slower result goes into the next sample. */

@@ -1,8 +1,8 @@
 import { releasePage } from '../../etcd/transport/page-buffers.ts';
 import { createHttpPageReader, type HttpPageOptions } from '../../etcd/transport/page-reader.ts';
 import { getMetricsRoute, isLearner, seesLeader } from '../../model/sample/access.ts';
-import { knownAlarms } from '../../model/sample/alarms.ts';
 import { handledCallsFamily } from '../../model/sample/client-errors.ts';
+import { knownAlarms } from '../../model/sample/field-values.ts';
 import type { AlarmType, ClusterSample, MemberSample, MetricsSample } from '../../model/sample/sample.ts';
 import { sumSeries } from '../../model/sample/series-index.ts';
 import { compareVersions, getMemberVersion } from '../../model/sample/versions.ts';

@@ -5,21 +5,21 @@ import type { Responder } from '../../etcd/transport/grpc/responder.ts';
 import { listMemberAddresses } from '../../etcd/transport/member-addresses.ts';
 import { isStatusDenied } from '../../model/sample/access.ts';
 import { isLoopbackUrl } from '../../model/sample/client-urls.ts';
+import { maxPolledMembers } from '../../model/sample/field-values.ts';
 import {
   type ClusterCandidate,
   isLikelier,
   isNeverWritten,
   shouldSwitchCluster,
 } from '../../model/sample/intended-cluster.ts';
-import {
-  type EndpointSample,
-  type MemberSample,
-  maxPolledMembers,
-  type OtherCluster,
-  type SampleError,
-  type UnpolledMember,
+import type {
+  EndpointSample,
+  MemberSample,
+  OtherCluster,
+  SampleError,
+  UnpolledMember,
 } from '../../model/sample/sample.ts';
-import { shorten } from '../../text/shorten.ts';
+import { shorten } from '../../util/shorten.ts';
 
 export type KnownCluster = ReturnType<typeof createKnownCluster>;
 

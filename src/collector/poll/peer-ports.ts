@@ -16,9 +16,9 @@ import type { PeerPortSample, UnresolvedNames } from '../../model/sample/peer-po
 import type { ClusterSample, MemberSample } from '../../model/sample/sample.ts';
 import { getRemainingMs, waitAtMost } from '../../system/deadline.ts';
 import { listLocalAddresses, resolveHostName } from '../../system/host-addresses.ts';
-import { shortenAll } from '../../text/shorten.ts';
 import { getUrlPort, isLoopback, parseUrlHost, stripBrackets } from '../../util/address.ts';
 import { clamp } from '../../util/math.ts';
+import { shortenAll } from '../../util/shorten.ts';
 
 type PeerProbe = {
   /** A member ID or an endpoint. */

@@ -3,7 +3,7 @@ import { formatEndNote, type RoutedAlert } from '../../model/alerts/alert-hold.t
 import { describePublicAlert } from '../../model/alerts/alert-text.ts';
 import { listChecks } from '../../model/checks/custom-thresholds.ts';
 import type { CheckId } from '../../model/core/check-id.ts';
-import { errorKinds } from '../../model/sample/sample.ts';
+import { errorKinds } from '../../model/sample/field-values.ts';
 import type { Confidence } from '../../model/view/cause.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import { getCheckMetric } from '../../report/check-metric.ts';

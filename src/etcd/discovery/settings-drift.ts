@@ -3,8 +3,8 @@ import type { SettingDifference, SettingsDrift } from '../../model/sample/next-s
 import { deferredFs } from '../../system/guarded-fs/deferred-fs.ts';
 import { pathExists } from '../../system/regular-file.ts';
 import { tryOr } from '../../system/try-or.ts';
-import { shorten, shortenAll } from '../../text/shorten.ts';
 import { getNested } from '../../util/json.ts';
+import { shorten, shortenAll } from '../../util/shorten.ts';
 import { isSameDataDir } from './discover.ts';
 import { listEtcdArgValues, type RancherProduct, readRancherSettings } from './distributions/rancher.ts';
 import { type EtcdSettings, readEtcdVariables } from './evaluate-settings.ts';

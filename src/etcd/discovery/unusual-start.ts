@@ -1,6 +1,6 @@
 import type { UnusualStart } from '../../model/sample/next-start.ts';
 import { findSecrets } from '../../text/secrets.ts';
-import { shortenAll } from '../../text/shorten.ts';
+import { shortenAll } from '../../util/shorten.ts';
 import type { EtcdServer } from './etcd-server.ts';
 import type { HostFiles } from './host-files.ts';
 

@@ -1,4 +1,4 @@
-import { knownAlarms } from '../../model/sample/alarms.ts';
+import { knownAlarms } from '../../model/sample/field-values.ts';
 import { escapeKey } from './keys.ts';
 import { decodeUtf8, readFirstField, readNumberField } from './protobuf-fields.ts';
 

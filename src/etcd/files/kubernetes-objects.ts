@@ -1,7 +1,7 @@
 import type { MemberNode } from '../../model/sample/kubernetes-sample.ts';
-import { shorten, shortenAll } from '../../text/shorten.ts';
 import { isIpAddress } from '../../util/address.ts';
 import { isRecord } from '../../util/json.ts';
+import { shorten, shortenAll } from '../../util/shorten.ts';
 import { maxDateMs } from '../../util/time.ts';
 import { readObjectEnvelope } from './object-envelope.ts';
 import { decodeUtf8, type FieldValue, forEachField, readNumberField } from './protobuf-fields.ts';

@@ -1,8 +1,8 @@
 import type { StoredMember } from '../../model/stored/database.ts';
 import type { EntryDetails } from '../../model/stored/entry-details.ts';
 import { redactUrls } from '../../text/clean.ts';
-import { shorten, shortenAll } from '../../text/shorten.ts';
 import { tryParseJson } from '../../util/json.ts';
+import { shorten, shortenAll } from '../../util/shorten.ts';
 import { readMember } from './database-entries.ts';
 
 /** Takes an entry of the database's `members` bucket. */

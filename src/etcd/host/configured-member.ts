@@ -1,6 +1,6 @@
 import { isLoopbackUrl } from '../../model/sample/client-urls.ts';
 import type { ClusterSample } from '../../model/sample/sample.ts';
-import { shorten } from '../../text/shorten.ts';
+import { shorten } from '../../util/shorten.ts';
 import type { Connection } from '../transport/connection.ts';
 
 /** A member that waits for its peers serves no member list, so its name and peer URL come from its settings. */

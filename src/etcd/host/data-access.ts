@@ -1,7 +1,7 @@
 import { constants } from 'node:fs';
 import { dirname } from 'node:path';
 import type { ClosedData } from '../../model/sample/host-sample.ts';
-import { shorten } from '../../text/shorten.ts';
+import { shorten } from '../../util/shorten.ts';
 import type { HostFiles } from '../discovery/host-files.ts';
 
 const { R_OK: read, W_OK: write, X_OK: search } = constants;

@@ -1,7 +1,7 @@
 import { dirname } from 'node:path';
 import { type ForcedStart, isTrueSetting, type NextStartSample } from '../../model/sample/next-start.ts';
 import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
-import { shorten } from '../../text/shorten.ts';
+import { shorten } from '../../util/shorten.ts';
 import { findK0sForcedStart } from '../discovery/distributions/embedded.ts';
 import { findRancherForcedStart } from '../discovery/distributions/rancher.ts';
 import { type HostFiles, openHost } from '../discovery/host-files.ts';

@@ -3,7 +3,7 @@ import type { HostSample, HostStats, StartFiles } from '../../model/sample/host-
 import type { NextStartSample } from '../../model/sample/next-start.ts';
 import type { ClusterSample, MemberSample, StartFlags } from '../../model/sample/sample.ts';
 import { listHangs } from '../../system/guarded-fs/guarded-fs.ts';
-import { shorten } from '../../text/shorten.ts';
+import { shorten } from '../../util/shorten.ts';
 import { isDue } from '../../util/time.ts';
 import { openHost } from '../discovery/host-files.ts';
 import { hasNoAddress } from '../discovery/visibility.ts';

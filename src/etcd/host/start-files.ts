@@ -1,10 +1,11 @@
 import { basename, isAbsolute, join, resolve } from 'node:path';
-import { type CaFile, type ClosedData, caFlags, type StartFiles } from '../../model/sample/host-sample.ts';
+import { caFlags } from '../../model/sample/field-values.ts';
+import type { CaFile, ClosedData, StartFiles } from '../../model/sample/host-sample.ts';
 import { toVariableName } from '../../model/sample/next-start.ts';
 import { type DeferredRequests, runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
 import { findFileSystem } from '../../system/guarded-fs/file-systems.ts';
 import { readTrustedCas } from '../../system/pem/pem-files.ts';
-import { shorten } from '../../text/shorten.ts';
+import { shorten } from '../../util/shorten.ts';
 import { readFlags } from '../discovery/command-line.ts';
 import { type HostFiles, openHost } from '../discovery/host-files.ts';
 import { openProcessRoot, readEtcdEnvironment } from '../discovery/processes.ts';

@@ -2,7 +2,7 @@ import { dirname, join } from 'node:path';
 import type { StartFiles, VolatileData } from '../../model/sample/host-sample.ts';
 import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
 import { findMountForPath, type MountInfo } from '../../system/mount-table.ts';
-import { shorten } from '../../text/shorten.ts';
+import { shorten } from '../../util/shorten.ts';
 import type { HostFiles } from '../discovery/host-files.ts';
 import { isInMemory, readProcessMounts } from './block-device.ts';
 import type { MemberDisk } from './member-disk.ts';

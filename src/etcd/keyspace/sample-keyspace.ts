@@ -1,7 +1,7 @@
 import { type KeyspaceSample, minNamespaceShare, type TopNamespace } from '../../model/sample/auto-diagnostics.ts';
 import { toDisposable } from '../../system/disposable.ts';
-import { shorten } from '../../text/shorten.ts';
 import { sumBy } from '../../util/math.ts';
+import { shorten } from '../../util/shorten.ts';
 import { isSecretKey } from '../files/keys.ts';
 import type { Connection } from '../transport/connection.ts';
 import { createEtcdClient } from '../transport/grpc/etcd-client.ts';

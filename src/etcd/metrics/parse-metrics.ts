@@ -1,5 +1,5 @@
 import { createShape, type MetricSet, type PageShape } from '../../model/sample/metric-set.ts';
-import { maxTextLength } from '../../text/shorten.ts';
+import { maxTextLength } from '../../util/shorten.ts';
 import { EtcdError } from '../transport/etcd-error.ts';
 import { decodePageText, findSeries, parseSeriesValue, type SeriesLine } from './page-scanner.ts';
 import { createPageTemplate, matchPageTemplate, type PageTemplate } from './page-template.ts';

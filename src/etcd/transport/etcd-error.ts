@@ -1,7 +1,7 @@
 import type { ErrorCode, ErrorKind, ErrorProblem, SampleError } from '../../model/sample/sample.ts';
 import type { DeadlineErrors } from '../../system/deadline.ts';
 import { errorMessage } from '../../text/errors.ts';
-import { shorten } from '../../text/shorten.ts';
+import { shorten } from '../../util/shorten.ts';
 
 type EtcdErrorOptions = {
   readonly cause?: unknown;

@@ -1,7 +1,7 @@
 import { lockKeyName } from '../../model/maintenance/lock.ts';
 import type { LeaseClock, MaintenanceLock } from '../../model/sample/lock-sample.ts';
-import { shorten } from '../../text/shorten.ts';
 import { tryParseJson } from '../../util/json.ts';
+import { shorten } from '../../util/shorten.ts';
 import { maxDateMs } from '../../util/time.ts';
 import type { KeyWithValue } from './grpc/etcd-client.ts';
 

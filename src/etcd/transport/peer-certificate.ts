@@ -2,8 +2,8 @@ import type { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import type { PeerCertificate } from '../../model/sample/peer-port-sample.ts';
 import { readCertificates } from '../../system/pem/pem-files.ts';
-import { shorten, shortenAll } from '../../text/shorten.ts';
 import { stripBrackets } from '../../util/address.ts';
+import { shorten, shortenAll } from '../../util/shorten.ts';
 import { formatDn, listKeyUsages } from './tls-errors.ts';
 
 /** Extracts the fields that matter to etcd. Returns undefined if the dates are unreadable. `caFile` is --cacert. */

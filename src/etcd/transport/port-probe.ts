@@ -1,12 +1,12 @@
 import type { X509Certificate } from 'node:crypto';
 import { connect as connectTcp } from 'node:net';
 import { connect as connectTls, type TLSSocket } from 'node:tls';
+import { maxPolledMembers } from '../../model/sample/field-values.ts';
 import type { KnownPeer, PeerPortSample, PortState } from '../../model/sample/peer-port-sample.ts';
-import { maxPolledMembers } from '../../model/sample/sample.ts';
 import { waitAtMost } from '../../system/deadline.ts';
 import { runDeferredReads } from '../../system/guarded-fs/deferred-fs.ts';
-import { shorten, shortenAll } from '../../text/shorten.ts';
 import { getUrlPort } from '../../util/address.ts';
+import { shorten, shortenAll } from '../../util/shorten.ts';
 import { toSocketTarget } from './open-socket.ts';
 import { describeCertificate } from './peer-certificate.ts';
 import { pickServerName } from './server-name.ts';

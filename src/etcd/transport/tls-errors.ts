@@ -1,8 +1,9 @@
 import type { X509Certificate } from 'node:crypto';
 import { basename } from 'node:path';
-import { certificateUsages, type PeerCertificate } from '../../model/sample/peer-port-sample.ts';
+import { certificateUsages } from '../../model/sample/field-values.ts';
+import type { PeerCertificate } from '../../model/sample/peer-port-sample.ts';
 import type { TlsErrorCode } from '../../model/sample/sample.ts';
-import { shorten } from '../../text/shorten.ts';
+import { shorten } from '../../util/shorten.ts';
 import { formatDay } from '../../util/time.ts';
 import { EtcdError } from './etcd-error.ts';
 import type { TlsMaterial } from './tls-store.ts';

@@ -3,7 +3,7 @@ import type { WritesSample } from '../../model/sample/writes-sample.ts';
 import { HungError } from '../../system/guarded-fs/call-queue.ts';
 import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
 import { errorMessage } from '../../text/errors.ts';
-import { shorten } from '../../text/shorten.ts';
+import { shorten } from '../../util/shorten.ts';
 import { readRequest } from '../files/raft-requests.ts';
 import type { IsServerName } from '../files/server-names.ts';
 import { findLocalWal, type LocalConnection } from './local-connection.ts';

@@ -9,7 +9,7 @@ import {
   weighWrites,
 } from '../../model/sample/writes-sample.ts';
 import { maskKey } from '../../text/key-mask.ts';
-import { shorten } from '../../text/shorten.ts';
+import { shorten } from '../../util/shorten.ts';
 import { createAuthorFinder } from '../files/authorship.ts';
 import { type KeyScope, parseKeyScope } from '../files/keys.ts';
 import { parseNodeState } from '../files/kubernetes-objects.ts';

@@ -1,6 +1,6 @@
 import { basename } from 'node:path';
 import { redactLogText } from '../../text/redact-log.ts';
-import { maxTextLength, shorten } from '../../text/shorten.ts';
+import { maxTextLength, shorten } from '../../util/shorten.ts';
 import { decisiveMessage, etcdMessage, etcdName, isAboutEtcd, reportsFailure } from '../patterns/about-etcd.ts';
 import { type ClientProgram, clientPrograms, clientReady, rancherStart, unknownClient } from './client-programs.ts';
 import { isParsedOutput } from './detect-output.ts';

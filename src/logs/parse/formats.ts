@@ -1,4 +1,4 @@
-import { shorten } from '../../text/shorten.ts';
+import { shorten } from '../../util/shorten.ts';
 import { isStackOrUsage, loggedCrashRank, rankCrashLine } from './crash.ts';
 import { type LogObject, parseLeadingObject } from './json-text.ts';
 import { copyString, type LineMeta } from './line-meta.ts';

@@ -1,8 +1,9 @@
 import { dropUnlistedIds } from '../../util/collections.ts';
 import { timings } from '../core/timings.ts';
+import { peerTrafficStates } from '../sample/field-values.ts';
 import { listSeries } from '../sample/metric-set.ts';
 import { getPeerLinkState, listMetricSets, peerBytesFamilies } from '../sample/peer-link-state.ts';
-import { type MemberSample, type MetricsSample, type PeerTraffic, peerTrafficStates } from '../sample/sample.ts';
+import type { MemberSample, MetricsSample, PeerTraffic } from '../sample/sample.ts';
 import { sumSeries } from '../sample/series-index.ts';
 
 /** Returns how long members must be observed to tell missing link heartbeats from delayed ones. */

@@ -1,6 +1,7 @@
 import { type Caveat, closesGate, gateResults, type Refusal } from '../core/gate-result.ts';
 import { isPresent } from '../core/step.ts';
-import { type ReportedRisk, reportedRisks } from '../sample/host-sample.ts';
+import { reportedRisks } from '../sample/field-values.ts';
+import type { ReportedRisk } from '../sample/host-sample.ts';
 import type { MemberSample } from '../sample/sample.ts';
 import type { MemberView } from '../view/view.ts';
 import { markUnchecked } from './condition.ts';

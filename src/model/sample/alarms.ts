@@ -1,8 +1,6 @@
+import type { knownAlarms } from './field-values.ts';
 import { listSeries } from './metric-set.ts';
 import type { AlarmType, ClusterSample, MemberSample } from './sample.ts';
-
-/** In the order of etcd's AlarmType enum, starting at 1. */
-export const knownAlarms = ['NOSPACE', 'CORRUPT'] as const;
 
 export type KnownAlarm = (typeof knownAlarms)[number];
 

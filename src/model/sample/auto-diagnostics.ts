@@ -1,63 +1,22 @@
-import type { BackupSample } from './backup-sample.ts';
 import type {
-  ClientComplaint,
-  EmptyStart,
-  LoggedExit,
-  LoggedWarning,
-  LogSummary,
-  UnfinishedStart,
-} from './log-sample.ts';
-import type { UnusualStart } from './next-start.ts';
-import type { PastSample } from './past-sample.ts';
+  autoDiagnosticsSchema,
+  diskHogSchema,
+  keyspaceSampleSchema,
+  localProcessSchema,
+  otherHistorySchema,
+  topNamespaceSchema,
+} from './schema/auto-diagnostics.ts';
+import type { Inferred } from './schema/inferred.ts';
 
 /** Results of the diagnostics that etcdoc runs automatically. They stay in every sample while their incident lasts. */
-export type AutoDiagnostics = {
-  /** Unlike the others, this is in only one sample. */
-  readonly past?: PastSample | undefined;
-  /** The last exit of each local etcd that is down or has just restarted. */
-  readonly exits?: readonly LoggedExit[] | undefined;
-  /** The repeated warnings of each running local etcd, the most important first. Empty if its log has none. */
-  readonly warnings?: readonly LoggedWarning[] | undefined;
-  readonly logSummary?: LogSummary | undefined;
-  /** Why the log of a local etcd could not be read. */
-  readonly logError?: string | undefined;
-  /** A read that can change the diagnosis has not finished. */
-  readonly isPending?: boolean | undefined;
-  readonly complaint?: ClientComplaint | undefined;
-  readonly emptyStart?: EmptyStart | undefined;
-  /** No member responds, and the local data lists no other. */
-  readonly isOnlyMember?: boolean | undefined;
-  /** Each local etcd that is running but has not started raft yet. */
-  readonly starts?: readonly UnfinishedStart[] | undefined;
-  /** Set while a connection fails. Empty if this host has the files of a member, but no etcd process. */
-  readonly processes?: readonly LocalProcess[] | undefined;
-  readonly keyspace?: KeyspaceSample | undefined;
-  readonly backups?: BackupSample | undefined;
-  /** When the newest local snapshot of RKE2 or K3s was taken, according to its name. The file is not verified. */
-  readonly snapshotFileAt?: number | undefined;
-  readonly diskHog?: DiskHog | undefined;
-  readonly otherHistory?: OtherHistory | undefined;
-};
+export type AutoDiagnostics = Inferred<typeof autoDiagnosticsSchema>;
 
-export type LocalProcess = {
-  readonly pid: number;
-  readonly startedAt: number;
-  /** Its member ID and its failed endpoints. Empty if it is merely the only etcd on this host. */
-  readonly targets: readonly string[];
-  /** Its open ports, as `HOST:PORT`. Undefined without permission to list its sockets. */
-  readonly listeners?: { readonly clients: readonly string[]; readonly peers: readonly string[] } | undefined;
-  /** It has a network namespace of its own, so a port can be published at another address. */
-  readonly isIsolated?: boolean | undefined;
-  readonly peerUrl?: string | undefined;
-  readonly unusual?: UnusualStart | undefined;
-};
+export type LocalProcess = Inferred<typeof localProcessSchema>;
 
 /** The data of a local member is not an earlier state of the cluster that serves without it. */
-export type OtherHistory = { readonly memberId: string; readonly revision: number; readonly conflict: HistoryConflict };
+export type OtherHistory = Inferred<typeof otherHistorySchema>;
 
-export const historyConflicts = ['revision', 'never-joined', 'raft-log', 'write'] as const;
-
-export type HistoryConflict = (typeof historyConflicts)[number];
+export type HistoryConflict = OtherHistory['conflict'];
 
 export const historyConflictTexts: Readonly<Record<HistoryConflict, string>> = {
   revision: 'the stored data has a higher revision than the running cluster',
@@ -67,32 +26,13 @@ export const historyConflictTexts: Readonly<Record<HistoryConflict, string>> = {
 };
 
 /** The process that writes most to the slow disk of a local member. `name` is its `comm`, never its command line. */
-export type DiskHog = {
-  readonly memberId: string;
-  readonly pid: number;
-  readonly name: string;
-  readonly bytesPerSecond: number;
-};
+export type DiskHog = Inferred<typeof diskHogSchema>;
 
 /** The largest resource or key prefix. Bytes are estimates, and exclude old revisions and Secrets. */
-export type KeyspaceSample = {
-  readonly resource: string;
-  /** The start of its keys, for a Kubernetes resource. */
-  readonly prefix?: string | undefined;
-  readonly namespace?: TopNamespace | undefined;
-  readonly keys: number;
-  readonly bytes: number;
-  /** All resources together; undefined if there are too many to list. */
-  readonly totalBytes?: number | undefined;
-  /** The number of Secrets, which are not read. */
-  readonly secrets: number;
-  readonly secretsNamespace?: TopNamespace | undefined;
-  /** The bytes in use that the member reported at the time. */
-  readonly inUseBytes: number;
-};
+export type KeyspaceSample = Inferred<typeof keyspaceSampleSchema>;
 
 /** The namespace with the most keys of a resource, or `spread` if none reaches `minNamespaceShare`. */
-export type TopNamespace = { readonly name: string; readonly keys: number } | 'spread';
+export type TopNamespace = Inferred<typeof topNamespaceSchema>;
 
 export const minNamespaceShare = 0.1;
 

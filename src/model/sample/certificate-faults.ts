@@ -3,7 +3,8 @@ import { joinNames } from '../../util/format.ts';
 import { formatDay, formatIsoTime } from '../../util/time.ts';
 import { getMemberLabel } from './access.ts';
 import { isLoopbackUrl } from './client-urls.ts';
-import { certificateUsages, type PeerCertificate } from './peer-port-sample.ts';
+import { certificateUsages } from './field-values.ts';
+import type { PeerCertificate } from './peer-port-sample.ts';
 import type { MemberSample } from './sample.ts';
 
 /** One reason why peers reject a certificate. */

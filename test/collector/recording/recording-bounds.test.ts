@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { readSamples } from '../../../src/collector/recording/read-samples.ts';
 import type { ClusterSample } from '../../../src/model/sample/sample.ts';
-import { maxTextLength } from '../../../src/text/shorten.ts';
+import { maxTextLength } from '../../../src/util/shorten.ts';
 
 const error = { kind: 'other', text: 'x' };
 /** A sample with every numeric field that a recording can contain. */

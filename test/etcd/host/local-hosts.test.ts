@@ -6,12 +6,12 @@ import { dirname, join } from 'node:path';
 import * as fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
 import { makeSample } from '../../../lab/samples/samples.ts';
-import { hostSchema } from '../../../src/collector/recording/section-schemas.ts';
 import { openHost } from '../../../src/etcd/discovery/host-files.ts';
 import { readListeningSockets } from '../../../src/etcd/discovery/tcp-table.ts';
 import { readHostStats } from '../../../src/etcd/host/host-stats.ts';
 import { createLocalHosts } from '../../../src/etcd/host/local-hosts.ts';
 import { findProcessFiles, readProcessStat, readStallStats } from '../../../src/etcd/host/process-stats.ts';
+import { hostSampleSchema } from '../../../src/model/sample/schema/host-sample.ts';
 
 const buildProcStat = (pid: number, name: string, ticks: number) =>
   `${pid} (${name}) S 1 1 1 0 -1 4194560 900 0 17 0 5 6 0 0 20 0 9 0 ${ticks} 1000 100\n`;
@@ -152,7 +152,7 @@ test('any file content yields recordable numbers', async () => {
     const stat = readProcessStat(host, 70);
     const around = { ...findProcessFiles(host, 70), swapUsedBytes: 1 };
     const numbers = { ...readHostStats(host, []), ...(stat && readStallStats(host, stat, around)) };
-    expect(hostSchema.safeParse(numbers).error).toBeUndefined();
+    expect(hostSampleSchema.safeParse(numbers).error).toBeUndefined();
   });
   await fc.assert(property, { numRuns: 500 });
 });

@@ -3,9 +3,9 @@ import { bundleFiles } from '../../../logs/sources/bundle-layout.ts';
 import { isBreached, type Level, levelRank, severityLabels } from '../../../model/core/severity.ts';
 import { verdictLevels } from '../../../model/summary/verdict.ts';
 import { wrapLabeled, wrapParagraph } from '../../../report/text-layout.ts';
-import { shorten } from '../../../text/shorten.ts';
 import type { ReportPart } from '../../../tools/inspect/report/combined-report.ts';
 import { getNested, getOwn, tryParseJson } from '../../../util/json.ts';
+import { shorten } from '../../../util/shorten.ts';
 
 type SavedResult = {
   readonly id: string;

@@ -8,13 +8,13 @@ import { createFileKindError } from '../../../system/input/file-kinds.ts';
 import { createFailingStream, describeFileError } from '../../../system/input/input-error.ts';
 import type { InputFile } from '../../../system/input/input-files.ts';
 import { decodeText, isText } from '../../../system/input/text.ts';
-import { shorten } from '../../../text/shorten.ts';
 import {
   addEmptyFile,
   type BundleScan,
   collectSavedOutput,
   createBundleScan,
 } from '../../../tools/inspect/saved/collect.ts';
+import { shorten } from '../../../util/shorten.ts';
 import type { LogReader } from './log-part.ts';
 import type { RecordingPart } from './recording-part.ts';
 import type { SavedJsonReport } from './report-part.ts';

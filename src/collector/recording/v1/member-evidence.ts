@@ -4,8 +4,9 @@ import { advertisesLoopback, areAllOnLoopback, isLoopbackUrl } from '../../../mo
 import type { PageShape } from '../../../model/sample/metric-set.ts';
 import { peerBytesFamilies } from '../../../model/sample/peer-link-state.ts';
 import type { MemberSample } from '../../../model/sample/sample.ts';
+import { clusterSampleSchema } from '../../../model/sample/schema/cluster-sample.ts';
 import { getNested, isRecord } from '../../../util/json.ts';
-import { fromRecordedSample, sampleSchema } from '../recording-format.ts';
+import { fromRecordedSample } from '../recording-format.ts';
 import { listObjects, type StoredObject } from './stored-json.ts';
 
 // Up to 0.18, a poll gathered less evidence about each member. Such samples have no `ownReads`.
@@ -21,7 +22,7 @@ export function createWitnessMigration(getShape: GetShape): (stored: StoredObjec
   return (stored) => {
     const members = listObjects(stored.members);
     if (!isPrivateLayout || members.length < 2) return;
-    const { data } = sampleSchema.safeParse(stored);
+    const { data } = clusterSampleSchema.safeParse(stored);
     if (data === undefined) return;
     const sample = fromRecordedSample(data, toMetricSet);
     isPrivateLayout =

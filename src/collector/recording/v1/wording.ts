@@ -1,7 +1,7 @@
 import type { ErrorCode, ErrorKind, ErrorProblem } from '../../../model/sample/sample.ts';
-import { shorten } from '../../../text/shorten.ts';
+import { isKnownFact } from '../../../model/sample/schema/local-node.ts';
 import { getOwn } from '../../../util/json.ts';
-import { isKnownFact } from '../section-schemas.ts';
+import { shorten } from '../../../util/shorten.ts';
 import { getObject, listObjects, type StoredObject } from './stored-json.ts';
 
 /** Recovers the facts that format 1 stored as sentences. Those sentences no longer change, and neither do these rules. */

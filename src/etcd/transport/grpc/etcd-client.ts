@@ -1,10 +1,10 @@
 import type { X509Certificate } from 'node:crypto';
 import { Code } from '@connectrpc/connect';
-import { knownAlarms } from '../../../model/sample/alarms.ts';
 import { isSocketUrl } from '../../../model/sample/client-urls.ts';
+import { knownAlarms } from '../../../model/sample/field-values.ts';
 import type { StatusSample } from '../../../model/sample/sample.ts';
-import { shorten, shortenAll } from '../../../text/shorten.ts';
 import { memoizeRecent } from '../../../util/collections.ts';
+import { shorten, shortenAll } from '../../../util/shorten.ts';
 import { EtcdError } from '../etcd-error.ts';
 import { StalledConnectionError, sendHedged } from '../hedged-request.ts';
 import type { KeyWrite } from '../key-write.ts';

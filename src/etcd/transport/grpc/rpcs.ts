@@ -1,5 +1,6 @@
 import { Code } from '@connectrpc/connect';
-import { type KnownAlarm, knownAlarms } from '../../../model/sample/alarms.ts';
+import type { KnownAlarm } from '../../../model/sample/alarms.ts';
+import { knownAlarms } from '../../../model/sample/field-values.ts';
 import {
   Auth,
   Cluster,

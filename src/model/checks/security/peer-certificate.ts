@@ -4,12 +4,8 @@ import type { Moment } from '../../history/moment.ts';
 import { describeCertificateFaults, listLatentFaults } from '../../maintenance/restart-risks.ts';
 import { seesLeader } from '../../sample/access.ts';
 import { type CertificateFault, findCertificateFaults, isSelfSigned } from '../../sample/certificate-faults.ts';
-import {
-  certificateUsages,
-  type PeerCertificate,
-  type PeerTlsSample,
-  servesPeersOnly,
-} from '../../sample/peer-port-sample.ts';
+import { certificateUsages } from '../../sample/field-values.ts';
+import { type PeerCertificate, type PeerTlsSample, servesPeersOnly } from '../../sample/peer-port-sample.ts';
 import type { Facts } from '../../view/facts.ts';
 import type { Check } from '../check.ts';
 

@@ -1,11 +1,7 @@
 import { formatDuration } from '../../../util/format.ts';
 import { formatDayTime } from '../../../util/time.ts';
-import {
-  type ComponentKind,
-  type ComponentLease,
-  type ControlPlaneSample,
-  componentKinds,
-} from '../../sample/kubernetes-sample.ts';
+import { componentKinds } from '../../sample/field-values.ts';
+import type { ComponentKind, ComponentLease, ControlPlaneSample } from '../../sample/kubernetes-sample.ts';
 
 /** An API server, or the leading scheduler or controller manager. Standbys write nothing, so they are invisible. */
 type Component = Omit<ComponentLease, 'seconds'> & {

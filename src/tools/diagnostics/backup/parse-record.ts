@@ -1,7 +1,7 @@
 import { readObjectEnvelope } from '../../../etcd/files/object-envelope.ts';
 import { findSecrets } from '../../../text/secrets.ts';
-import { maxTextLength, shorten } from '../../../text/shorten.ts';
 import { getNested, isRecord } from '../../../util/json.ts';
+import { maxTextLength, shorten } from '../../../util/shorten.ts';
 
 /** The fields of an ETCDSnapshotFile that are shown. Its token hash, metadata and S3 settings are dropped. */
 export type SnapshotRecord = {

@@ -9,8 +9,8 @@ import type { ServerRecords, SnapshotRecords } from '../../../model/sample/backu
 import { guessNodeNames } from '../../../model/sample/kubernetes-sample.ts';
 import type { ClusterSample, MemberSample } from '../../../model/sample/sample.ts';
 import { errorMessage } from '../../../text/errors.ts';
-import { shorten } from '../../../text/shorten.ts';
 import { incrementCount } from '../../../util/collections.ts';
+import { shorten } from '../../../util/shorten.ts';
 import { hourMs } from '../../../util/time.ts';
 import { type ParsedRecord, parseSnapshotRecord, type SnapshotRecord } from './parse-record.ts';
 

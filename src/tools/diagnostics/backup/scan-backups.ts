@@ -6,7 +6,7 @@ import { canSeePath, explainInvisible } from '../../../etcd/discovery/visibility
 import { tryStatPath } from '../../../etcd/files/walk.ts';
 import type { BackupSample } from '../../../model/sample/backup-sample.ts';
 import { describeFileError } from '../../../system/input/input-error.ts';
-import { shorten } from '../../../text/shorten.ts';
+import { shorten } from '../../../util/shorten.ts';
 import { findSnapshots, type SnapshotCandidate } from './find-snapshots.ts';
 import { findScheduleGap, listBackupDirs, readBackupSettings } from './settings.ts';
 import { findRejection, verifyBackup } from './verify-backup.ts';

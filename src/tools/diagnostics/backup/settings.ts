@@ -4,9 +4,9 @@ import type { EtcdLocation } from '../../../etcd/discovery/etcd-location.ts';
 import { openHost } from '../../../etcd/discovery/host-files.ts';
 import { canSeePath } from '../../../etcd/discovery/visibility.ts';
 import { getBackupLocations } from '../../../model/commands/distributions.ts';
-import { shorten } from '../../../text/shorten.ts';
 import { parseDuration } from '../../../util/duration.ts';
 import { getOwn } from '../../../util/json.ts';
+import { shorten } from '../../../util/shorten.ts';
 import { hourMs } from '../../../util/time.ts';
 import type { HostContext } from '../diagnostic.ts';
 

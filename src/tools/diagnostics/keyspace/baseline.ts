@@ -1,6 +1,6 @@
 import * as z from 'zod';
 import type { GroupSample } from '../../../etcd/keyspace/sample-group.ts';
-import { shorten } from '../../../text/shorten.ts';
+import { shorten } from '../../../util/shorten.ts';
 
 /** An earlier state of the keyspace, from a `keyspace` result or a recording. */
 export type KeyspaceBaseline = {

@@ -4,8 +4,8 @@ import type { KeyRange } from '../../../etcd/transport/grpc/rpcs.ts';
 import { isTooLarge, walkRange } from '../../../etcd/transport/grpc/walk-range.ts';
 import { runToEnd } from '../../../system/progress.ts';
 import { maskKey } from '../../../text/key-mask.ts';
-import { shorten } from '../../../text/shorten.ts';
 import { clamp, sumBy } from '../../../util/math.ts';
+import { shorten } from '../../../util/shorten.ts';
 
 /** `isLowerBound` marks an object that is too large to receive. */
 export type LargeObject = { readonly key: string; readonly bytes: number; readonly isLowerBound?: true };

@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { LoadSize } from '../../../model/core/diagnostic.ts';
 import { errorMessage } from '../../../text/errors.ts';
-import { shorten } from '../../../text/shorten.ts';
 import { incrementCount } from '../../../util/collections.ts';
+import { shorten } from '../../../util/shorten.ts';
 
 /** `clients` is the maximum number of puts in flight. */
 type Load = { readonly perSecond: number; readonly clients: number };

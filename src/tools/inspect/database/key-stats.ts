@@ -4,7 +4,7 @@ import { decodeUtf8 } from '../../../etcd/files/protobuf-fields.ts';
 import { otherNamespaces } from '../../../model/sample/writes-sample.ts';
 import type { DatabaseSummary } from '../../../model/stored/database.ts';
 import { maskKey } from '../../../text/key-mask.ts';
-import { shorten } from '../../../text/shorten.ts';
+import { shorten } from '../../../util/shorten.ts';
 import { createKeyHashTable } from './key-hash-table.ts';
 
 /** The length of the lists of most revised and largest keys. */

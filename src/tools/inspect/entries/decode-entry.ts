@@ -6,7 +6,7 @@ import { classifyEntry, decodeWrite, forEachOperation, type KeyOperation } from 
 import { decodeRequestDetails, formatLeaseId } from '../../../etcd/files/request-details.ts';
 import type { IsServerName } from '../../../etcd/files/server-names.ts';
 import type { RaftEntry } from '../../../etcd/files/wal-file.ts';
-import { shorten } from '../../../text/shorten.ts';
+import { shorten } from '../../../util/shorten.ts';
 import type { DetailedEntry, DetailedWrite } from '../model/wal.ts';
 import { describeWrite } from '../wal/describe-entry.ts';
 

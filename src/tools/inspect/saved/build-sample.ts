@@ -1,7 +1,7 @@
 import { etcdErrors } from '../../../model/core/etcd-errors.ts';
 import { getUniqueLabel, hasNoData } from '../../../model/sample/access.ts';
 import { parseAlarms, type RaisedAlarm, readMetricAlarms } from '../../../model/sample/alarms.ts';
-import { maxPolledMembers } from '../../../model/sample/sample.ts';
+import { maxPolledMembers } from '../../../model/sample/field-values.ts';
 import type { SavedCluster, SavedMember } from '../model/saved/cluster.ts';
 import { compareSavedRows } from '../model/saved/comparison.ts';
 import { findDuplicateIds } from '../model/saved/identity.ts';

@@ -1,6 +1,6 @@
 import { endpointSource } from '../../../logs/parse/line-kinds.ts';
 import { parseAlarms } from '../../../model/sample/alarms.ts';
-import { shorten } from '../../../text/shorten.ts';
+import { shorten } from '../../../util/shorten.ts';
 import { type SavedRecord, toHealthRecord } from './records.ts';
 
 const id = /^(?!(.)\1{7,}$)[\da-f]{1,16}$/;

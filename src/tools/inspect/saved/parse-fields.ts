@@ -1,4 +1,4 @@
-import { shorten } from '../../../text/shorten.ts';
+import { shorten } from '../../../util/shorten.ts';
 import { type ColumnName, createRowGap, findRowKind, parseRowCells, type RowCells } from './parse-cells.ts';
 import type { SavedRecord } from './records.ts';
 

@@ -1,7 +1,8 @@
-import { knownAlarms, parseAlarms } from '../../../model/sample/alarms.ts';
+import { parseAlarms } from '../../../model/sample/alarms.ts';
+import { knownAlarms } from '../../../model/sample/field-values.ts';
 import { createNesting, findJsonToken } from '../../../system/input/lines/json-nesting.ts';
-import { shorten, shortenAll } from '../../../text/shorten.ts';
 import { getNested, isRecord, tryParseJson } from '../../../util/json.ts';
+import { shorten, shortenAll } from '../../../util/shorten.ts';
 import { createRowGap, parseRowCells } from './parse-cells.ts';
 import { type SavedRecord, toHealthRecord } from './records.ts';
 

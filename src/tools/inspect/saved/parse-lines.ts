@@ -1,6 +1,6 @@
 import { endpointSource, isBorderLine, isCommandLine, isOutputStart } from '../../../logs/parse/line-kinds.ts';
 import { createNesting, findJsonToken } from '../../../system/input/lines/json-nesting.ts';
-import { shorten } from '../../../text/shorten.ts';
+import { shorten } from '../../../util/shorten.ts';
 import type { PastedLine } from './join-rows.ts';
 import { createRowGap } from './parse-cells.ts';
 import { isFieldLine, parseFieldLines } from './parse-fields.ts';

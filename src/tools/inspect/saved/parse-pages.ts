@@ -4,7 +4,7 @@ import { collectedFamilies } from '../../../model/metrics/registry.ts';
 import { listSeries, type MetricSet } from '../../../model/sample/metric-set.ts';
 import { sumSeries } from '../../../model/sample/series-index.ts';
 import { errorMessage } from '../../../text/errors.ts';
-import { maxTextLength } from '../../../text/shorten.ts';
+import { maxTextLength } from '../../../util/shorten.ts';
 import type { SavedRecord } from './records.ts';
 
 /** The value of each series key. */

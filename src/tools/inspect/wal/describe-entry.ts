@@ -5,7 +5,7 @@ import { classifyEntry, readRequest } from '../../../etcd/files/raft-requests.ts
 import type { RaftEntry } from '../../../etcd/files/wal-file.ts';
 import type { KeyWrite } from '../../../etcd/transport/key-write.ts';
 import { maskKey } from '../../../text/key-mask.ts';
-import { shorten } from '../../../text/shorten.ts';
+import { shorten } from '../../../util/shorten.ts';
 import type { DescribedEntry, DescribedWrite } from '../model/wal.ts';
 
 const writingKinds: ReadonlySet<string> = new Set(['put', 'delete', 'transaction']);

@@ -8,8 +8,8 @@ import type { StoredMember } from '../../../model/stored/database.ts';
 import type { EntryDetails } from '../../../model/stored/entry-details.ts';
 import { readRegularFile } from '../../../system/regular-file.ts';
 import { runInSlices } from '../../../system/slices.ts';
-import { shorten } from '../../../text/shorten.ts';
 import { getNested, isRecord, tryParseJson } from '../../../util/json.ts';
+import { shorten } from '../../../util/shorten.ts';
 import { type DataDirSummary, getIfReadable } from '../model/inspection.ts';
 import { readWalFiles } from './read-records.ts';
 

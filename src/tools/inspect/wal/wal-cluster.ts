@@ -4,7 +4,7 @@ import { readMember } from '../../../etcd/files/database-entries.ts';
 import { type IsServerName, matchServerNames } from '../../../etcd/files/server-names.ts';
 import { openRegularFile } from '../../../system/guarded-fs/direct-calls.ts';
 import { tryOr } from '../../../system/try-or.ts';
-import { shorten } from '../../../text/shorten.ts';
+import { shorten } from '../../../util/shorten.ts';
 import { findFileLock } from '../file-lock.ts';
 
 /** What a WAL does not record about its cluster. */

@@ -3,8 +3,8 @@ import { encodeMessage, type Field } from '../../../../lab/clients/protobuf.ts';
 import { startFakeGrpc } from '../../../../lab/fakes/hostile-grpc.ts';
 import { createPoller } from '../../../../src/collector/poll/poller.ts';
 import { createMonitor } from '../../../../src/model/monitor.ts';
-import { maxPolledMembers } from '../../../../src/model/sample/sample.ts';
-import { maxTextLength } from '../../../../src/text/shorten.ts';
+import { maxPolledMembers } from '../../../../src/model/sample/field-values.ts';
+import { maxTextLength } from '../../../../src/util/shorten.ts';
 
 const header = encodeMessage([
   [1, 0xc1],

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { type MemberPlan, makeSample } from '../../../../lab/samples/samples.ts';
 import type { TlsErrorCode } from '../../../../src/model/sample/sample.ts';
-import { tlsErrorCodes } from '../../../../src/model/sample/sample.ts';
+import { tlsErrorCodes } from '../../../../src/model/sample/schema/sample-error.ts';
 import { toStepTexts } from '../../steps.ts';
 import { listSeriousCauses, makeView, simulateView, summarizeCauses } from '../views.ts';
 

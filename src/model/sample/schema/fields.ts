@@ -1,14 +1,10 @@
 import * as z from 'zod';
-import { maxMetricValue } from '../../model/sample/metric-set.ts';
-import { errorCodes, errorKinds, type SampleError } from '../../model/sample/sample.ts';
-import { shorten, shortenAll } from '../../text/shorten.ts';
-import { maxDateMs } from '../../util/time.ts';
+import { shorten, shortenAll } from '../../../util/shorten.ts';
+import { maxDateMs } from '../../../util/time.ts';
+import { maxMetricValue } from '../metric-set.ts';
 
 // zod generates its parsers at run time by default. The executable has no JIT, and would interpret them.
 z.config({ jitless: true });
-
-/** Requires exactly one schema for each field of a model type, so that a forgotten field does not compile. */
-export type FieldSchemas<T> = Readonly<Record<keyof T, z.ZodType>>;
 
 export const zText = z.string().overwrite(shorten);
 export const zTexts = z.array(z.string()).overwrite(shortenAll);
@@ -21,6 +17,7 @@ export const zBigInt = z
   .regex(/^-?\d{1,20}$/)
   .transform(BigInt);
 export const zUnsigned = z.number().min(0).max(Number.MAX_SAFE_INTEGER);
+export const zShapeId = z.int().min(0).max(1e6);
 
 const eachValue = z.array(zNumber.nullable());
 
@@ -42,18 +39,3 @@ function toNumbers(values: unknown): Float64Array | undefined {
   }
   return numbers;
 }
-
-/** A later release may add codes. An unknown code is dropped, and the error keeps its kind. */
-const zErrorCode = z.enum(errorCodes).optional().catch(undefined);
-const zAttempts = z
-  .array(z.object({ url: zText, code: zErrorCode }))
-  .max(1000)
-  .readonly();
-
-export const recordedError = z.object({
-  kind: z.enum(errorKinds),
-  code: zErrorCode,
-  text: zText,
-  problem: z.object({ text: zText, brief: zText }).optional(),
-  attempts: zAttempts.optional(),
-} satisfies FieldSchemas<SampleError>);
