@@ -33,10 +33,12 @@ import type { ConnectionFlags } from './shared-flags.ts';
 
 export type ServeFlags = ConnectionFlags & FlagValues<DaemonKey>;
 
-/** What a reload keeps. `plan` is the result of connecting with `raw`. */
+/** What a reload keeps. */
 type ReloadState = {
-  readonly raw: RawConnection;
-  readonly plan: ConnectionPlan;
+  /** The connection settings as the user wrote them. */
+  readonly connectionSettings: RawConnection;
+  /** The result of discovery and login with those settings. */
+  readonly resolvedPlan: ConnectionPlan;
   readonly startSettings: ServeSettings;
 };
 
@@ -45,34 +47,40 @@ export async function readDaemonConfig(
   flags: ServeFlags,
   previous?: ReloadState,
 ): Promise<DaemonConfig & { readonly plan: ConnectionPlan }> {
-  const { raw, thresholds, config } = await readConnectionSettings(flags);
+  const { raw: connectionSettings, thresholds, config } = await readConnectionSettings(flags);
   const outputs: OutputsConfig = Object.fromEntries(outputIds.map((key) => [key, config?.serve?.[key]]));
   const settings = await runDeferredReads(() => readServeSettings(flags, process.env, config));
   const ignoredReasons = readIgnoredReasons({}, process.env, config);
   const startSettings = previous?.startSettings ?? settings;
-  const isUnedited = previous && connectionKeys.every((key) => raw[key]?.value === previous.raw[key]?.value);
-  const plan = isUnedited
-    ? previous.plan
+  const isUnedited =
+    previous &&
+    connectionKeys.every((key) => connectionSettings[key]?.value === previous.connectionSettings[key]?.value);
+  const resolvedPlan = isUnedited
+    ? previous.resolvedPlan
     : await logIn(
-        await findConnection(await findPackagedData(raw), config, flags, { needsOnlyMetrics: true }),
-        previous?.plan,
+        await findConnection(await findPackagedData(connectionSettings), config, flags, { needsOnlyMetrics: true }),
+        previous?.resolvedPlan,
       );
   // Commands in alerts run in another shell, without the daemon's user, password and proxy variables.
-  const connection = { ...plan.connection, user: plan.user?.name.split(':')[0], proxy: undefined };
+  const commandConnection = {
+    ...resolvedPlan.connection,
+    user: resolvedPlan.user?.name.split(':')[0],
+    proxy: undefined,
+  };
   // A daemon runs for months, so it uses the distribution's admin credentials only on request.
-  const usesKubernetes = plan.kubernetes?.isChosen || settings.portForward;
+  const usesKubernetes = resolvedPlan.kubernetes?.isChosen || settings.portForward;
   const daemonPlan = {
-    ...addCustomFamilies(plan, thresholds),
-    connection,
+    ...addCustomFamilies(resolvedPlan, thresholds),
+    connection: commandConnection,
     // A daemon is deployed where an etcd is expected, so a missing one must raise an alert.
     isEtcdAbsent: false,
-    kubernetes: usesKubernetes ? plan.kubernetes : undefined,
-    daemons: resolvePeerDaemons(plan, startSettings),
+    kubernetes: usesKubernetes ? resolvedPlan.kubernetes : undefined,
+    daemons: resolvePeerDaemons(resolvedPlan, startSettings),
   };
   // No page or alert of the daemon quotes the log.
   const enrich = autoDiagnose(0, toBackupWatch({ settings, thresholds }), false);
   const openFeed = createLiveFeed(createConnector(daemonPlan), settings.intervalSeconds, { enrich });
-  const reload = () => readDaemonConfig(flags, { raw, plan, startSettings });
+  const reload = () => readDaemonConfig(flags, { connectionSettings, resolvedPlan, startSettings });
   return { settings, plan: daemonPlan, openFeed, thresholds, ignoredReasons, outputs, reload };
 }
 

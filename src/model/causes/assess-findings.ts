@@ -126,7 +126,7 @@ function retainFindings({ view, findings, alerts }: CauseContext): readonly Find
 /** Returns the current causes, worst first. Omits a cause if others already explain all its supporting findings. */
 function evaluateCauses(base: CauseContext): Cause[] {
   const evidence = listLocalEvidence(base);
-  const context = { ...base, explained: evidence.flatMap(({ symptoms = [] }) => symptoms) };
+  const context = { ...base, locallyExplainedFindings: evidence.flatMap(({ symptoms = [] }) => symptoms) };
   const found: { definition: CauseDefinition; cause: PossibleCause }[] = [];
   for (const definition of causeDefinitions)
     for (const cause of toList(definition.find(context))) found.push({ definition, cause });

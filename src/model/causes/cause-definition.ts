@@ -20,8 +20,8 @@ export type CauseDefinition = ProblemTraits & {
   readonly outranks?: readonly CauseId[] | undefined;
   /** The ids of the log patterns whose reason this cause names more exactly. It absorbs their warnings. */
   readonly explainsLog?: readonly string[] | undefined;
-  /** The cause is a state that has many reasons, so it is open to local evidence even when it is certain. */
-  readonly lacksReason?: true;
+  /** The cause names only a state, such as "down", so local evidence can supply its reason at any confidence. */
+  readonly acceptsLocalReason?: true;
   /** Set if the cause leaves after-effects. It follows the member's name: "was overloaded". */
   readonly pastState?: string | undefined;
   /** The cause describes something that is over. */
@@ -77,7 +77,7 @@ export type PossibleCause = {
   /** Like `consequences`, but limited to findings about the same subject. */
   readonly ownConsequences?: readonly CheckId[] | undefined;
   /** For a cause about several members, returns the texts that still apply once one member has a local reason. */
-  readonly besideReason?: ((member: MemberView | undefined) => Remainder) | undefined;
+  readonly describeRemainder?: ((member: MemberView | undefined) => Remainder) | undefined;
 };
 
 /** `lead` precedes the reason in the headline. The evidence and the steps follow those of the reason. */
@@ -101,7 +101,7 @@ export type CauseContext = {
   /** The causes of earlier samples, the oldest first. */
   readonly earlierCauses?: readonly Cause[] | undefined;
   /** The symptoms whose reason this host knows. */
-  readonly explained?: readonly Finding[] | undefined;
+  readonly locallyExplainedFindings?: readonly Finding[] | undefined;
 };
 
 /** The symptoms of a member that lacks its peers. Until it has joined them, it serves no clients either. */

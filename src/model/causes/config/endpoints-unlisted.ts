@@ -23,7 +23,7 @@ export const endpointsUnlisted: CauseDefinition = {
   title: 'endpoints not in the member list',
   diagnostic: 'health',
   isTitleRedundant: true,
-  lacksReason: true,
+  acceptsLocalReason: true,
   find: (context) => {
     const { view, moment } = context;
     const support = getFindings(context, ['unlisted-endpoint']);
@@ -49,7 +49,7 @@ export const endpointsUnlisted: CauseDefinition = {
 
 type Explanation = Pick<
   PossibleCause,
-  'headline' | 'brief' | 'effect' | 'evidence' | 'steps' | 'dont' | 'besideReason'
+  'headline' | 'brief' | 'effect' | 'evidence' | 'steps' | 'dont' | 'describeRemainder'
 >;
 
 /** The only endpoint is that of the etcd on this host, whose configured peers do not list it. */
@@ -60,7 +60,7 @@ function explainLocalMember(context: CauseContext, unlisted: readonly EndpointSa
   const evidence = [`its peers list only ${joinLabels(view.members)}`, ...listErrors(unlisted).map(detail)];
   return {
     headline: `${name}, the member on this host, is not in the member list.`,
-    besideReason: () => ({ evidence, steps: [] }),
+    describeRemainder: () => ({ evidence, steps: [] }),
     evidence,
     steps: [
       context.commands.logs(toLocalHost(undefined)),
@@ -77,7 +77,7 @@ function explainWrongList(
   const endpoints = view.members.flatMap((member) => (member.role === 'learner' ? [] : (getApiEndpoint(member) ?? [])));
   return {
     headline: `${describeUnlistedEndpoints(view, unlisted.length)}.`,
-    besideReason: () => ({ evidence: listErrors(unlisted).map(detail), steps: [] }),
+    describeRemainder: () => ({ evidence: listErrors(unlisted).map(detail), steps: [] }),
     evidence: [
       ...listErrors(unlisted),
       'either the address is wrong, or its member was removed',

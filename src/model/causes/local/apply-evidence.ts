@@ -49,7 +49,7 @@ export function applyLocalEvidence(
   const isClaimed = ({ logKind }: LocalEvidence) => candidates.some(({ definition }) => owns(definition, logKind));
   return candidates.map(({ definition, cause }) => {
     const relevant = evidence.filter((item) => concerns(context, item, cause, definition));
-    const isSure = cause.confidence === 'high' && !definition.lacksReason;
+    const isSure = cause.confidence === 'high' && !definition.acceptsLocalReason;
     const main = isSure ? undefined : relevant.find((item) => item.reason && !isClaimed(item));
     const absorbed = [
       ...(main?.symptoms ? relevant : []),
@@ -66,10 +66,10 @@ export function applyLocalEvidence(
       ...absorbed.flatMap(({ symptoms = [] }) => symptoms),
       ...warnings,
     ];
-    const explained = main?.reason
+    const updated = main?.reason
       ? applyReason(context, cause, main.reason, main, relevant)
       : addFacts(context, { definition, cause }, relevant, isSure);
-    return { definition, cause: { ...explained, consequences } };
+    return { definition, cause: { ...updated, consequences } };
   });
 }
 
@@ -80,12 +80,12 @@ function concerns(
   { view }: CauseContext,
   { member, symptoms, isPast }: Pick<LocalEvidence, 'member' | 'symptoms' | 'isPast'>,
   { about, support, severity }: Pick<PossibleCause, 'about' | 'support' | 'severity'>,
-  { lacksReason }: Pick<CauseDefinition, 'lacksReason'> = {},
+  { acceptsLocalReason }: Pick<CauseDefinition, 'acceptsLocalReason'> = {},
 ): boolean {
   if (isPast)
     return about?.id === member?.id && support.length > 0 && support.every(({ check }) => check === 'member-restarted');
   if (symptoms !== undefined) return severity !== 'info' && support.some((finding) => symptoms.includes(finding));
-  if (member !== undefined && about?.id === member.id) return lacksReason || support.some(isSymptom);
+  if (member !== undefined && about?.id === member.id) return acceptsLocalReason || support.some(isSymptom);
   return support.filter(isSymptom).some(({ check, subjectType, subject }) => {
     if (subjectType === 'member') return subject === member?.id || (!member && view.clusterId === undefined);
     // An unlisted etcd explains only a failing endpoint, not the state of the cluster.
@@ -123,14 +123,14 @@ function applyReason(
 }
 
 function findRemainder(cause: PossibleCause, { member, symptoms }: LocalEvidence): Remainder {
-  const { about, headline, evidence, steps, confidence, besideReason } = cause;
+  const { about, headline, evidence, steps, confidence, describeRemainder } = cause;
   // The evidence of a weak guess only lists possible reasons.
   if (symptoms)
     return {
       evidence: confidence === 'low' ? evidence.map(detail) : evidence,
       steps: listAllowedSteps(cause).map(detail),
     };
-  if (besideReason) return besideReason(member);
+  if (describeRemainder) return describeRemainder(member);
   return about && about.id === member?.id
     ? { evidence: evidence.map(detail), steps: [] }
     : { lead: headline, evidence, steps };

@@ -58,7 +58,7 @@ export const learnerStalled: CauseDefinition = {
   id: 'learner-stalled',
   title: 'learner stalled',
   outranks: ['learner-not-promoted'],
-  lacksReason: true,
+  acceptsLocalReason: true,
   diagnostic: 'health',
   chart: 'behind',
   find: (context) =>

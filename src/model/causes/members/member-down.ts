@@ -29,7 +29,7 @@ export const memberDown: CauseDefinition = {
   id: 'member-down',
   title: 'member down',
   outranks: ['slow-disk'],
-  lacksReason: true,
+  acceptsLocalReason: true,
   diagnostic: 'health',
   reportsDowntime: true,
   find: (context) => [
@@ -132,7 +132,7 @@ export const memberHung: CauseDefinition = {
   alertRemedy: "Check the member's process state, its disk and the network. Do not stop another voter.",
   outranks: ['slow-disk'],
   diagnostic: 'health',
-  lacksReason: true,
+  acceptsLocalReason: true,
   isNote: true,
   reportsDowntime: true,
   find: (context) =>

@@ -37,7 +37,7 @@ export const memberStarting: CauseDefinition = {
   title: 'waiting for peers',
   alertRemedy: "Check the member's peer network and the peer certificates. Do not stop another voter.",
   outranks: ['no-answer'],
-  lacksReason: true,
+  acceptsLocalReason: true,
   hasOutageEffect: true,
   diagnostic: 'logs',
   find: (context) => {

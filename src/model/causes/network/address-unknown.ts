@@ -13,7 +13,7 @@ import { listFirewallSteps } from './firewall-steps.ts';
 /** The client URLs in the member list do not reach the members from this host. The members can still be healthy. */
 export const addressUnknown: CauseDefinition = {
   id: 'address-unknown',
-  lacksReason: true,
+  acceptsLocalReason: true,
   title: 'no reachable address',
   diagnostic: 'health',
   states: ['notice'],

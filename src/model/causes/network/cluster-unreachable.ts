@@ -28,7 +28,7 @@ export const clusterUnreachable: CauseDefinition = {
   title: 'cluster unreachable',
   outranks: ['quorum-lost'],
   hasOutageEffect: true,
-  lacksReason: true,
+  acceptsLocalReason: true,
   diagnostic: 'health',
   reportsDowntime: true,
   find: (context) => {
@@ -76,8 +76,8 @@ export const clusterUnreachable: CauseDefinition = {
     const rescue = detail(
       failure !== 'unresolved' && context.commands.rescueQuorum('if too few members can come back'),
     );
-    const besideReason = () => describeOthers(context, failed, general.headline, rescue);
-    return { ...cause, steps: [...cause.steps, rescue], besideReason };
+    const describeRemainder = () => describeOthers(context, failed, general.headline, rescue);
+    return { ...cause, steps: [...cause.steps, rescue], describeRemainder };
   },
 };
 

@@ -35,7 +35,7 @@ export const partition: CauseDefinition = {
   alertRemedy: 'Check the peer port between the members in both directions.',
   isInferred: true,
   outranks: ['entries-not-stored'],
-  lacksReason: true,
+  acceptsLocalReason: true,
   states: ['no-leader'],
   diagnostic: 'network',
   chart: 'round-trip',
@@ -60,7 +60,9 @@ function findPartitions(context: CauseContext): PossibleCause | readonly Possibl
 
 /** A lost link needs no time to prove itself if this host knows why it fails. */
 function explainRejectedLinks(context: CauseContext): PossibleCause | undefined {
-  const support = getFindings(context, ['peer-disconnected']).filter((finding) => context.explained?.includes(finding));
+  const support = getFindings(context, ['peer-disconnected']).filter((finding) =>
+    context.locallyExplainedFindings?.includes(finding),
+  );
   if (support.length === 0) return undefined;
   const evidence = support.map(formatWithSubject);
   return {

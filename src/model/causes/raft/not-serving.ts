@@ -20,7 +20,7 @@ const supportChecks = ['apply-lag', 'linearizable-read'] as const;
 export const notServing: CauseDefinition = {
   id: 'not-serving',
   title: 'waiting clients',
-  lacksReason: true,
+  acceptsLocalReason: true,
   isTitleRedundant: true,
   pastState: 'kept its clients waiting',
   diagnostic: 'logs',

@@ -24,7 +24,7 @@ export const quorumLost: CauseDefinition = {
   id: 'quorum-lost',
   title: 'quorum lost',
   outranks: ['partition', 'member-down', 'member-hung'],
-  lacksReason: true,
+  acceptsLocalReason: true,
   diagnostic: 'health',
   reportsDowntime: true,
   isInStatusLine: true,
@@ -37,7 +37,7 @@ export const quorumLost: CauseDefinition = {
     const { headline: lead, evidence } = cause;
     return {
       ...cause,
-      besideReason: (member) => ({ lead, evidence, steps: describeLoss(context, loss, member).steps }),
+      describeRemainder: (member) => ({ lead, evidence, steps: describeLoss(context, loss, member).steps }),
     };
   },
 };
@@ -88,8 +88,12 @@ const aliveConclusions: readonly MemberConclusion['id'][] = [
   'maybe-defragmenting',
 ];
 
-/** `explained` has steps of its own, because a start alone would not bring it back. */
-function describeLoss(context: CauseContext, loss: QuorumLoss, explained?: MemberView): Omit<PossibleCause, 'support'> {
+/** Gives no start advice for `memberWithLocalReason`, whose reason has its own steps. */
+function describeLoss(
+  context: CauseContext,
+  loss: QuorumLoss,
+  memberWithLocalReason?: MemberView,
+): Omit<PossibleCause, 'support'> {
   const { down, failed, alive, missing, isolated } = loss;
   const { needed } = context.view.quorum;
   const voters = context.view.members.filter(isVoter).length;
@@ -101,7 +105,7 @@ function describeLoss(context: CauseContext, loss: QuorumLoss, explained?: Membe
     alive.length === 0 &&
     down.every((member) => getCurrentState(member).kind === 'down' && !isLostByPeers(member.sample));
   const isRefused = alive.length === 0 && failed.every(({ sample }) => sample.statusError?.code === 'port-closed');
-  const startable = failed.filter((member) => member !== explained);
+  const startable = failed.filter((member) => member !== memberWithLocalReason);
   const summary =
     rebooting.length > 0
       ? `${joinLabels(failed)} stopped responding while ${joinLabels(rebooting)} ${plural(rebooting, 'reboots', 'reboot')}`
@@ -129,7 +133,7 @@ function describeLoss(context: CauseContext, loss: QuorumLoss, explained?: Membe
       ...(isRefused ? errors.map(detail) : []),
     ],
     steps: [
-      ...(explained ? [] : exhaustions.steps),
+      ...(memberWithLocalReason ? [] : exhaustions.steps),
       ...alive.flatMap(({ steps }) => steps.filter(isPresent).slice(0, 2)),
       adviseStart(context, startable, missing, isRefused),
       ...listFallbackSteps(context, loss, rebooting),

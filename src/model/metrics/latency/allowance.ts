@@ -32,16 +32,16 @@ export const allowDurations =
   (usual, period, index) => {
     if (!isAboveThreshold(period, index, warning)) return undefined;
     const bound = period.bounds[index] ?? 0;
-    if (bound >= stallSeconds && (hasHarm || (period.above[index] ?? 0) >= minStalls))
+    if (bound >= stallSeconds && (hasHarm || (period.countsAbove[index] ?? 0) >= minStalls))
       return { share: 1e-6, isHarmful: true };
     const share = Math.min(limit(bound, usual), predictShareAbove(usual, bound / usualFactor));
-    const isUnprecedented = isFastDisk(usual, warning) && usual.above[findBound(usual, bound / farFactor)] === 0;
+    const isUnprecedented = isFastDisk(usual, warning) && usual.countsAbove[findBound(usual, bound / farFactor)] === 0;
     return { share, excludesBurst: isUnprecedented };
   };
 
 /** Whether nine of ten operations take less than a quarter of the warning threshold. */
 function isFastDisk(tally: Tally, warning: number): boolean {
-  const count = tally.above[findBound(tally, warning / farFactor)];
+  const count = tally.countsAbove[findBound(tally, warning / farFactor)];
   return count !== undefined && count + 1 <= tally.total / 10;
 }
 

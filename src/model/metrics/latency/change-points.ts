@@ -27,23 +27,23 @@ type Excess = Allowance & { readonly index: number; readonly count: number; read
 export type Onset = Excess & { readonly start: number; readonly isConfirmed: boolean };
 
 /**
- * Compares each period that ends now with all that came before it. `known` includes the intervals. `wasNormal` means
- * that the member was seen without a problem before them.
+ * Compares each period that ends now with all that came before it. `observed` is the sum of the baseline and the
+ * intervals. `wasNormal` means that the member was seen without a problem before them.
  */
 export function findOnset(
   intervals: readonly Tally[],
-  known: Tally,
-  allow: AllowanceLookup,
+  observed: Tally,
+  getAllowance: AllowanceLookup,
   wasNormal: boolean,
 ): Onset | undefined {
   const newest = intervals.at(-1);
-  if (!newest?.above.some((count, index) => count > 0 && allow(known, newest, index))) return undefined;
-  let period = clearTally(known);
+  if (!newest?.countsAbove.some((count, index) => count > 0 && getAllowance(observed, newest, index))) return undefined;
+  let period = clearTally(observed);
   let best: Onset | undefined;
   for (let start = intervals.length - 1; start >= 0; start -= 1) {
     period = addTally(period, intervals[start] ?? period);
-    for (const excess of listExcesses(period, subtractTally(known, period), allow, toBegin)) {
-      if (!newest.above[excess.index]) continue;
+    for (const excess of listExcesses(period, subtractTally(observed, period), getAllowance, toBegin)) {
+      if (!newest.countsAbove[excess.index]) continue;
       const onset = {
         ...excess,
         start,
@@ -62,10 +62,10 @@ export function findOnset(
 export function findRecovery(
   intervals: readonly Tally[],
   usual: Tally,
-  allow: AllowanceLookup,
+  getAllowance: AllowanceLookup,
   earlierPause: number,
 ): number | undefined {
-  const list = (period: Tally) => listExcesses(period, usual, allow, toContinue);
+  const list = (period: Tally) => listExcesses(period, usual, getAllowance, toContinue);
   const all = intervals.reduce((sum, interval) => addTally(sum, interval), clearTally(usual));
   const [worst] = list(all).sort((a, b) => b.evidence - a.evidence);
   if (worst === undefined) return intervals.length;
@@ -74,12 +74,12 @@ export function findRecovery(
   let longestPause = earlierPause;
   for (const [position, interval] of intervals.slice(0, -1).entries()) {
     quiet = subtractTally(quiet, interval);
-    if (interval.above[worst.index]) {
+    if (interval.countsAbove[worst.index]) {
       longestPause = Math.max(longestPause, pause);
       pause = 0;
     } else pause += interval.seconds;
     if (quiet.seconds <= Math.min(maxPauseSeconds, 2 * longestPause)) break;
-    const slowShare = (worst.count - (quiet.above[worst.index] ?? 0)) / (all.total - quiet.total + 1);
+    const slowShare = (worst.count - (quiet.countsAbove[worst.index] ?? 0)) / (all.total - quiet.total + 1);
     const evidence = -quiet.total * measureSurprise(getShareAbove(quiet, worst.index), slowShare);
     if (evidence >= minEvidence.recovery && list(quiet).length === 0) return position + 1;
   }
@@ -89,19 +89,20 @@ export function findRecovery(
 /** Whether a period has so few operations above a bound that no pause between bursts explains it. */
 export const isClearlyFaster = (period: Tally, usual: Tally, index: number): boolean =>
   Math.min(period.total, period.seconds / eventSeconds) *
-    -measureSurprise(getShareAbove(period, index), (usual.above[index] ?? 0) / (usual.total + 1)) >=
+    -measureSurprise(getShareAbove(period, index), (usual.countsAbove[index] ?? 0) / (usual.total + 1)) >=
   minEvidence.onset;
 
-function listExcesses(period: Tally, usual: Tally, allow: AllowanceLookup, minimum: Minimum): Excess[] {
+function listExcesses(period: Tally, usual: Tally, getAllowance: AllowanceLookup, minimum: Minimum): Excess[] {
   const excesses: Excess[] = [];
-  for (let index = 0; (period.above[index] ?? 0) > 0; index += 1) {
-    const allowance = allow(usual, period, index);
+  for (let index = 0; (period.countsAbove[index] ?? 0) > 0; index += 1) {
+    const allowance = getAllowance(usual, period, index);
     const share = getShareAbove(period, index);
     if (allowance === undefined || share <= allowance.share) continue;
     // A shorter tail does not affect the p99. Counters have only one bound.
     if (share <= minimum.share && period.bounds.length > 1 && !allowance.isHarmful) continue;
     const evidence = period.total * measureSurprise(share, allowance.share);
-    if (evidence >= minimum.evidence) excesses.push({ ...allowance, index, count: period.above[index] ?? 0, evidence });
+    if (evidence >= minimum.evidence)
+      excesses.push({ ...allowance, index, count: period.countsAbove[index] ?? 0, evidence });
   }
   return excesses;
 }
@@ -124,7 +125,7 @@ function isBeyondChance(excess: Excess, period: Tally, intervals: readonly Tally
     if (interval.total > 0) busySeconds += interval.seconds;
     slowSeconds += share * interval.seconds;
     // The slow operations of a long interval can be spread over it, or be one burst.
-    events += Math.min(interval.above[index] ?? 0, Math.max(share * slots, Math.min(slots, Math.sqrt(slots))));
+    events += Math.min(interval.countsAbove[index] ?? 0, Math.max(share * slots, Math.min(slots, Math.sqrt(slots))));
   }
   // If the excess was there from the first sample, nothing suggests that it is brief.
   const isLasting = slowSeconds >= 0.75 * busySeconds && (slowSeconds > maxBurstSeconds || isFromStart);

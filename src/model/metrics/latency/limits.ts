@@ -70,5 +70,5 @@ export function isExcessCurrent(past: Tally, recent: Tally, index: number, warni
   const probe = Math.min(index, findBound(past, Math.max((past.bounds[index] ?? 0) / farFactor, 2 * warning)));
   const expected = getShareAbove(past, probe) / 2;
   if (isLikely) return predictShareAbove(recent, past.bounds[probe] ?? 0) >= expected;
-  return (recent.above[probe] ?? 0) >= minConfirmingOperations && getShareAbove(recent, probe) >= expected;
+  return (recent.countsAbove[probe] ?? 0) >= minConfirmingOperations && getShareAbove(recent, probe) >= expected;
 }

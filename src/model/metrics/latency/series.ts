@@ -58,11 +58,11 @@ export class LatencySeries {
 
   /** All operations that are known to be normal. */
   get normal(): Tally {
-    return this.isSlow || this.isSuspected ? this.usual : this.#known;
+    return this.isSlow || this.isSuspected ? this.usual : this.#observed;
   }
 
   /** Cached, because each member is compared with all of its peers. */
-  get #known(): Tally {
+  get #observed(): Tally {
     const { usual, recent } = this;
     if (this.#cache?.usual !== usual || this.#cache.recent !== recent)
       this.#cache = { usual, recent, sum: addTally(usual, recent) };
@@ -78,19 +78,19 @@ export class LatencySeries {
 
   /** Whether the member is normal, and the newest interval has nothing that could be above `threshold`. */
   isQuiet(threshold: number): boolean {
-    const slowCount = this.#intervals.at(-1)?.above[Math.max(0, findBound(this.usual, threshold))];
+    const slowCount = this.#intervals.at(-1)?.countsAbove[Math.max(0, findBound(this.usual, threshold))];
     return !slowCount && !this.isSlow && !this.isSuspected;
   }
 
   /** Decides whether the member is slow. `mono` is the end of the newest interval. */
-  judge(mono: number, allow: AllowanceLookup): void {
+  judge(mono: number, getAllowance: AllowanceLookup): void {
     const last = this.lastSlowPeriod;
     if (this.isSlow) {
-      const end = findRecovery(this.#intervals, this.usual, allow, this.#earlierPause);
+      const end = findRecovery(this.#intervals, this.usual, getAllowance, this.#earlierPause);
       if (end !== undefined) this.endSlowPeriod(mono, end);
       return;
     }
-    const onset = findOnset(this.#intervals, this.#known, allow, this.#wasNormal);
+    const onset = findOnset(this.#intervals, this.#observed, getAllowance, this.#wasNormal);
     this.isSuspected = onset?.isConfirmed === false;
     if (!onset?.isConfirmed) return;
     this.#retire(onset.start);

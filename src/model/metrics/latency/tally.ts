@@ -9,17 +9,17 @@ export type Tally = {
   readonly sum: number;
   readonly bounds: readonly number[];
   /** How many operations took longer than each bound. */
-  readonly above: readonly number[];
+  readonly countsAbove: readonly number[];
 };
 
 export function tallyHistogram({ bounds, counts }: BucketIncrease, sum: number, seconds: number): Tally {
-  const above = [...counts];
+  const countsAbove = [...counts];
   let total = 0;
   for (let index = counts.length - 1; index >= 0; index -= 1) {
-    above[index] = total;
+    countsAbove[index] = total;
     total += counts[index] ?? 0;
   }
-  return { seconds, total, sum, bounds, above };
+  return { seconds, total, sum, bounds, countsAbove };
 }
 
 /** A counter of slow events has no total, so each microsecond counts as an operation that can be slow. */
@@ -27,7 +27,7 @@ export const trialsPerSecond = 1e6;
 const counterBounds = [Number.POSITIVE_INFINITY];
 
 export function tallyCounter(events: number, seconds: number): Tally {
-  return { seconds, total: seconds * trialsPerSecond, sum: 0, bounds: counterBounds, above: [events] };
+  return { seconds, total: seconds * trialsPerSecond, sum: 0, bounds: counterBounds, countsAbove: [events] };
 }
 
 export function addTally(tally: Tally, other: Tally, sign: 1 | -1 = 1): Tally {
@@ -37,7 +37,9 @@ export function addTally(tally: Tally, other: Tally, sign: 1 | -1 = 1): Tally {
     sum: tally.sum + sign * other.sum,
     bounds: tally.bounds,
     // Most intervals have no operation above the lowest bound, and then none above the others.
-    above: other.above[0] ? tally.above.map((count, index) => count + sign * (other.above[index] ?? 0)) : tally.above,
+    countsAbove: other.countsAbove[0]
+      ? tally.countsAbove.map((count, index) => count + sign * (other.countsAbove[index] ?? 0))
+      : tally.countsAbove,
   };
 }
 
@@ -45,8 +47,8 @@ export const subtractTally = (tally: Tally, part: Tally): Tally => addTally(tall
 
 export const clearTally = (tally: Tally): Tally => subtractTally(tally, tally);
 
-export const getShareAbove = ({ above, total }: Tally, index: number): number =>
-  total > 0 ? (above[index] ?? 0) / total : 0;
+export const getShareAbove = ({ countsAbove, total }: Tally, index: number): number =>
+  total > 0 ? (countsAbove[index] ?? 0) / total : 0;
 
 /** Returns the index of the highest bound up to `seconds`, or -1. */
 export function findBound({ bounds }: Tally, seconds: number): number {
@@ -55,8 +57,8 @@ export function findBound({ bounds }: Tally, seconds: number): number {
   return index;
 }
 
-export function getTallyQuantile({ bounds, above, total }: Tally, q: number): number | undefined {
-  const counts = above.map((count, index) => (above[index - 1] ?? total) - count);
+export function getTallyQuantile({ bounds, countsAbove, total }: Tally, q: number): number | undefined {
+  const counts = countsAbove.map((count, index) => (countsAbove[index - 1] ?? total) - count);
   return computeQuantile({ bounds, counts }, q)?.value;
 }
 
@@ -74,10 +76,11 @@ export const getCountError = (count: number): number => Math.sqrt(burstOperation
  * Beyond the slowest operation, it halves with each doubling of the duration.
  */
 export function predictShareAbove(tally: Tally, seconds: number): number {
-  const { bounds, above, total } = tally;
-  const count = above[findBound(tally, seconds)];
+  const { bounds, countsAbove, total } = tally;
+  const count = countsAbove[findBound(tally, seconds)];
   if (count === undefined || total <= 0) return 1;
-  const unseen = count > 0 || bounds.length === 1 ? 1 : Math.min(1, (bounds[above.indexOf(0)] ?? seconds) / seconds);
+  const unseen =
+    count > 0 || bounds.length === 1 ? 1 : Math.min(1, (bounds[countsAbove.indexOf(0)] ?? seconds) / seconds);
   return Math.min(1, (count + Math.sqrt(burstOperations * count) + burstOperations * unseen) / (total + 1));
 }
 

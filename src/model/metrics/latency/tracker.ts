@@ -148,7 +148,7 @@ function measureDiskDelays({ series, latency }: TrackedMember): number {
   for (const metric of diskMetrics) {
     const normal = series.get(metric)?.normal;
     if (!normal?.seconds) continue;
-    const delays = normal.above[findBound(normal, delaySeconds)] ?? 0;
+    const delays = normal.countsAbove[findBound(normal, delaySeconds)] ?? 0;
     if (delays > burstOperations || latency.judgments[metric]?.standing) rate += delays / normal.seconds;
   }
   return rate;
@@ -182,8 +182,8 @@ function judgeMetric(tracked: TrackedMember, metric: MetricId, context: JudgeCon
   const isRecent = (mono = Number.NEGATIVE_INFINITY) => moment.secondsSince({ mono }) <= timings.gateWindowSeconds;
   const hasHarm = isRecent(tracked.harmMono) || isRecent(series.lastSlowPeriod?.toMono);
   const limit = entry.latency === 'disk' ? createLimit(entry.levels ?? {}, listPeers) : undefined;
-  const allow = limit ? allowDurations(warning, limit, hasHarm) : allowEvents(diskDelays);
-  series.judge(tracked.page?.mono ?? moment.mono, allow);
+  const getAllowance = limit ? allowDurations(warning, limit, hasHarm) : allowEvents(diskDelays);
+  series.judge(tracked.page?.mono ?? moment.mono, getAllowance);
   if (canWait && !series.isSlow && !series.isSuspected) return last;
   if (limit) series.adoptImprovement(findBound(series.usual, warning));
   const hasUnfitPeer = peers.some((peer) => peer.latency.judgments[metric]?.isUnfit);
