@@ -38,7 +38,9 @@ export function createRoutineTest(events: readonly ServerEvent[]): RoutineTest {
     const [leader] = list('leader', at, at + startupMs);
     const near = events.filter((event) => Math.abs(event.at - at) <= startupMs && !isRemoved(event.memberId, event.at));
     // A log does not show whether pre-vote is on, and a warning needs evidence.
-    return leader !== undefined && classifyElection(near.filter(isStoredEvent), leader, true) === 'transfer';
+    return (
+      leader !== undefined && classifyElection(near.filter(isStoredEvent), leader, { usesPreVote: true }) === 'transfer'
+    );
   }
 
   /** Whether the line was logged between `begin` and the first `end` after it. */

@@ -41,12 +41,12 @@ export function formatDrainAnswers(
   if (isYes && !isVerbose) {
     const answer = isForAll
       ? forAll
-      : drains.map((drain) => `${formatHeading(drain)}${formatAnswer(drain, [], true)}.`).join(' ');
+      : drains.map((drain) => `${formatHeading(drain)}${formatAnswer(drain, [], { isYes: true })}.`).join(' ');
     return cleanLines(wrapParagraph(addGaps(answer, drains)));
   }
   // Among several answers, each names only what it has not checked.
   const answers = drains.flatMap((drain) => [
-    wrapParagraph(formatAnswer(drain, isForAll ? drain.caveats : [], isYes), formatHeading(drain)),
+    wrapParagraph(formatAnswer(drain, isForAll ? drain.caveats : [], { isYes }), formatHeading(drain)),
     ...(isForAll ? [] : summarizeConditions(drain.conditions)).map(([group, texts]) => formatGroup(group, texts)),
     formatPrerequisites(drain.first),
     drain.ignorable.length > 0 ? wrapParagraph(suggestIgnoreFlag(drain.ignorable), '  or:    ') : '',
@@ -59,7 +59,11 @@ export function formatDrainAnswers(
 const formatHeading = ({ label, leader }: DrainAssessment): string => `${label}${leader ? ' (leader)' : ''}: `;
 
 /** With `all`, the leader counts as a yes, so its line must not read as a refusal. */
-function formatAnswer({ answer, reasons }: DrainAssessment, caveats: readonly string[], isYes: boolean): string {
+function formatAnswer(
+  { answer, reasons }: DrainAssessment,
+  caveats: readonly string[],
+  { isYes }: { readonly isYes: boolean },
+): string {
   const text = [...reasons, ...caveats].join('; ');
   return isYes && answer === 'after' ? text : `${answerLabels[answer]}, ${text}`;
 }

@@ -38,14 +38,14 @@ export function colorizeReport(report: PrintableText, stateColor?: StateColor): 
   const canBeRed = stateColor === undefined || stateColor === 'red';
   const paintLabel = (label: string) => {
     const color = labelColors[label] ?? 'gray';
-    return paint(label, color === 'red' && !canBeRed ? 'orange' : color, !listLabels.has(label));
+    return paint(label, color === 'red' && !canBeRed ? 'orange' : color, { isBold: !listLabels.has(label) });
   };
   const text = report
-    .replace(statePattern, (label) => paint(label, stateColor ?? 'gray', true))
+    .replace(statePattern, (label) => paint(label, stateColor ?? 'gray', { isBold: true }))
     .replace(labelPattern, (_, prefix: string, label: string) => prefix + paintLabel(label))
     .replace(/^[A-Z]+(?: [A-Z]+)*$/gm, '\x1b[1m$&\x1b[0m');
   return text as PrintableText;
 }
 
-const paint = (text: string, color: StateColor, isBold: boolean): string =>
+const paint = (text: string, color: StateColor, { isBold }: { readonly isBold: boolean }): string =>
   `\x1b[${isBold ? '1;' : ''}${ansiColors[color]}m${text}\x1b[0m`;

@@ -78,7 +78,7 @@ export async function readDaemonConfig(
     daemons: resolvePeerDaemons(resolvedPlan, startSettings),
   };
   // No page or alert of the daemon quotes the log.
-  const enrich = autoDiagnose(0, toBackupWatch({ settings, thresholds }), false);
+  const enrich = autoDiagnose({ backups: toBackupWatch({ settings, thresholds }), summarizesLog: false });
   const openFeed = createLiveFeed(createConnector(daemonPlan), settings.intervalSeconds, { enrich });
   const reload = () => readDaemonConfig(flags, { connectionSettings, resolvedPlan, startSettings });
   return { settings, plan: daemonPlan, openFeed, thresholds, ignoredReasons, outputs, reload };

@@ -67,5 +67,5 @@ export async function logInToKubernetes(access: KubernetesAccess | undefined, ca
     throw toUsageError(error);
   }
   // The samples report a failed login.
-  if (canPrompt) await login.getCredentials(true).catch(() => undefined);
+  if (canPrompt) await login.getCredentials({ isInteractive: true }).catch(() => undefined);
 }

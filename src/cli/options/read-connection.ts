@@ -178,9 +178,16 @@ function toUrls(scheme: string, result: PromiseSettledResult<readonly SrvRecord[
   return result.value.map((record) => `${scheme}://${record.name.replace(/\.$/, '')}:${record.port}`);
 }
 
-/** Adds the automatic diagnostics to a live feed. See `createAutoDiagnostics` for `waitMs`. */
+type AutoDiagnoseOptions = {
+  /** See `createAutoDiagnostics`. */
+  readonly waitMs?: number | undefined;
+  readonly backups?: BackupWatch | undefined;
+  readonly summarizesLog?: boolean | undefined;
+};
+
+/** Adds the automatic diagnostics to a live feed. */
 export const autoDiagnose =
-  (waitMs = 0, backups?: BackupWatch, summarizesLog = true): OpenEnricher =>
+  ({ waitMs = 0, backups, summarizesLog = true }: AutoDiagnoseOptions = {}): OpenEnricher =>
   async (connection) => {
     const { createAutoDiagnostics } = await import('../../collector/background/auto-diagnostics.ts');
     // Only the screen and the daemon show backups, so a command that waits for the watchers skips them.

@@ -56,7 +56,7 @@ export function createLocalServers(base: LocalConnection, own?: OwnProcess) {
     );
     const servers = [...discovered, ...exited];
     const owners = await Promise.all(servers.map((server) => findWalOwner(toDataLocation(server))));
-    if (servers.length > 0 || nodeName) visibility ??= await runDeferredReads(() => detectVisibility(base, false, own));
+    if (servers.length > 0 || nodeName) visibility ??= await runDeferredReads(() => detectVisibility(base, { own }));
     const missing = members.find(({ status, peerUrls }) => !status && peerUrls.includes(base.member?.peerUrl ?? ''));
     return servers.flatMap((server, index): LocalServer | [] => {
       const owner = owners[index];

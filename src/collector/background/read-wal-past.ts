@@ -67,7 +67,7 @@ async function readEntries(
   do {
     signal.throwIfAborted();
     await segment.load();
-    for (let record = segment.next(false); record !== undefined; record = segment.next(false)) {
+    for (let record = segment.next('unverified'); record !== undefined; record = segment.next('unverified')) {
       const entry = record.type === 'entry' ? readRaftEntry(record.data) : undefined;
       if (entry !== undefined && entry.index <= lastIndex) add(entry, record);
     }
@@ -112,7 +112,7 @@ const decodedPerSecond = { lastMinute: 64, earlier: 8 };
 /** Takes the entries in the order of the WAL. All are counted, and a sample of them is decoded. */
 function createWalTimeline({ until, skipNodes, isServerName }: WalPastOptions, newId: string | undefined) {
   const from = until - lookBackSeconds * 1000;
-  const counter = createWriteCounter(true, isServerName);
+  const counter = createWriteCounter({ skipNodes: true, isServerName });
   const tracker = createWalEventTracker(newId);
   const ticks: [at: number, writes: number, bytes: number][] = [];
   const writers: WalPast['writers'][number][] = [];

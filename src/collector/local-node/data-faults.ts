@@ -74,7 +74,8 @@ export async function findTruncatedWal({ host, launch }: StartContext): Promise<
   if (!name || (await guardedFs.stat(`${walDir}/${name}`)).size >= walFileBytes) return undefined;
   using wal = toDisposable(await openSegment(walDir, name));
   await wal.load();
-  for (let record = wal.next(false); record; record = wal.next(false)) if (record.type === 'entry') return undefined;
+  for (let record = wal.next('unverified'); record; record = wal.next('unverified'))
+    if (record.type === 'entry') return undefined;
   // A later file can end before its first entry.
   if (wal.hasMore() || !name.startsWith('0'.repeat(16))) return undefined;
   const onHost = join('/', relative(host.root, walDir));

@@ -73,15 +73,15 @@ export function createControlPlane(prefix: string, options: ControlPlaneOptions,
     isKubernetes ||= stored !== undefined && stored.leases.size > 0;
     if (!isKubernetes && !isOnEveryMember) dueAt = Math.max(dueAt, mono + intervalMs.withoutKubernetes);
     if (stored?.hasUnreadable) problem = 'leases are encrypted in etcd, or in an unknown format';
-    const select = (isAddress: boolean) =>
+    const select = ({ isAddress }: { readonly isAddress: boolean }) =>
       [...(stored?.leases ?? [])].flatMap(([key, { lease }]) =>
         stored?.addressKeys.has(key) === isAddress ? lease : [],
       );
-    const addressLeases = stored?.addressKeys.size ? select(true) : undefined;
+    const addressLeases = stored?.addressKeys.size ? select({ isAddress: true }) : undefined;
     last = {
       ...last,
       readAt: at,
-      leases: select(false),
+      leases: select({ isAddress: false }),
       addressLeases,
       problem: problem && shorten(problem),
       ...(isOnEveryMember && { isOnEveryMember }),

@@ -88,7 +88,7 @@ function toMembers(states: readonly NodeState[], witness: ReturnType<typeof crea
   const withoutNode = unread.length > 0 ? [] : unmatched.filter((id) => peers.certain.includes(id));
   return [
     ...members,
-    ...withoutNode.map((id) => ({ ...blankMember, id, ...toErrors(noNode, getReport([id]), false) })),
+    ...withoutNode.map((id) => ({ ...blankMember, id, ...toErrors(noNode, getReport([id]), { wasRead: false }) })),
   ];
 }
 
@@ -201,16 +201,24 @@ function toMemberSample(
     node: node.state && { name: node.name, ...node.state },
   };
   if (page !== undefined) return { ...identity, metrics: page };
-  return { ...identity, ...toErrors(tunnel.problem() ?? tunnelOpening, report, memberId !== undefined) };
+  return { ...identity, ...toErrors(tunnel.problem() ?? tunnelOpening, report, { wasRead: memberId !== undefined }) };
 }
 
-function toErrors(tunnelError: SampleError, report: PeerReport | undefined, wasRead: boolean) {
-  const statusError = classifyError(tunnelError, report, wasRead);
+function toErrors(
+  tunnelError: SampleError,
+  report: PeerReport | undefined,
+  { wasRead }: { readonly wasRead: boolean },
+) {
+  const statusError = classifyError(tunnelError, report, { wasRead });
   return { statusError, metricsError: statusError, tunnelError };
 }
 
 /** A failed tunnel says nothing about etcd. A member is down only if its peers or its own node report that. */
-function classifyError(tunnelError: SampleError, report: PeerReport | undefined, wasRead: boolean): SampleError {
+function classifyError(
+  tunnelError: SampleError,
+  report: PeerReport | undefined,
+  { wasRead }: { readonly wasRead: boolean },
+): SampleError {
   const isGone = report === 'disconnected' || report === 'silent';
   // The port of a node that was never read is a guess.
   if (tunnelError.code === 'port-closed' && (isGone || (wasRead && report !== 'running'))) return tunnelError;

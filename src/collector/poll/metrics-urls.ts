@@ -30,7 +30,7 @@ export function createMetricsUrls(urls: readonly string[], scraper: Scraper) {
   const isOnHosts = (url: string, hosts: ReadonlySet<string>) => hosts.has(new URL(url).hostname);
   return {
     /** Scrapes unidentified URLs. A failed one is retried after `retryMs`, or at once with `retryNow`. */
-    identify: async (deadlineAt: number, retryNow: boolean) => {
+    identify: async (deadlineAt: number, { retryNow = false }: { readonly retryNow?: boolean | undefined } = {}) => {
       const isDue = (url: string) => performance.now() - (triedAt.get(url) ?? Number.NEGATIVE_INFINITY) > retryMs;
       const due = urls.filter((url) => !owners.has(url) && (retryNow || isDue(url)));
       identifying = Promise.all(due.map((url) => identify(url, deadlineAt)));

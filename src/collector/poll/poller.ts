@@ -170,7 +170,7 @@ async function pollNewCluster(context: PollContext, round: Round): Promise<void>
   const { endpoints, metricsUrls } = context;
   const { deadlineAt } = round.deadlines;
   await Promise.all([
-    waitAtMost(metricsUrls.identify(deadlineAt, true), getRemainingMs(deadlineAt) / 2),
+    waitAtMost(metricsUrls.identify(deadlineAt, { retryNow: true }), getRemainingMs(deadlineAt) / 2),
     findCluster(endpoints, round.query, getPeers(context)),
   ]);
   await pollNewMembers(context, round);
@@ -181,7 +181,7 @@ async function pollKnownCluster(context: PollContext, round: Round): Promise<voi
   const { cluster, polls, metricsUrls } = context;
   const { deadlineAt, shortDeadlineAt } = round.deadlines;
   const identified = Promise.all([
-    metricsUrls.identify(deadlineAt, false),
+    metricsUrls.identify(deadlineAt),
     identifyEndpoints(cluster.listUnidentified(), round.query),
   ]);
   const poll = () => polls.poll(round.deadlines, round.samples).then(() => [...round.samples.values()]);

@@ -18,7 +18,9 @@ const discoveryNames = ['discovery', 'discovery-srv', 'discovery-endpoints'];
 export function locateClusterSettings(host: HostFiles, { launch, configured }: NextStart): ClusterSettings | undefined {
   if (launch.server.sources?.configFile !== undefined) {
     const { configFile } = launch;
-    return toResult('config-key', configFile, configFile !== undefined && canReplaceKeys(host, launch, configFile));
+    return toResult('config-key', configFile, {
+      isEditable: configFile !== undefined && canReplaceKeys(host, launch, configFile),
+    });
   }
   const uses = clusterNames.flatMap((name) => listSettingUses(launch, name));
   const [first] = [...uses, ...listSettingUses(launch, peerUrlsName)];
@@ -27,17 +29,23 @@ export function locateClusterSettings(host: HostFiles, { launch, configured }: N
   if (first.kind === 'flag') {
     const isInCommand = [first, ...uses].every(({ file }) => file === launch.flagFile);
     const hasVariables = /initial-cluster(-state)?[= ]["']*\S*\$/.test(launch.unit?.execStart.line ?? '');
-    return toResult('flag', first.file, isEditable && launch.isComplete && isInCommand && !hasVariables);
+    return toResult('flag', first.file, {
+      isEditable: isEditable && launch.isComplete && isInCommand && !hasVariables,
+    });
   }
-  if (configured === undefined) return toResult('variable', undefined, false);
+  if (configured === undefined) return toResult('variable', undefined, { isEditable: false });
   const file = findAppendableFile(host, configured, launch);
   const mention = findVariableSource(configured, 'initial-cluster') ?? findVariableSource(configured, peerUrlsName);
   return isEditable && file !== undefined
-    ? toResult('variable', file, true)
-    : toResult('variable', mention?.file, false);
+    ? toResult('variable', file, { isEditable: true })
+    : toResult('variable', mention?.file, { isEditable: false });
 }
 
-function toResult(kind: SettingOrigin['kind'], file: string | undefined, isEditable: boolean): ClusterSettings {
+function toResult(
+  kind: SettingOrigin['kind'],
+  file: string | undefined,
+  { isEditable }: { readonly isEditable: boolean },
+): ClusterSettings {
   if (isEditable || file === undefined) return { kind, file };
   return { kind, file: undefined, mention: file };
 }

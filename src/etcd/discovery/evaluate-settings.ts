@@ -52,11 +52,12 @@ function resolveConnection(
 ): DiscoveryOutcome {
   const endpoints = options.endpoints ?? pickClientUrls(settings, options.sameNetwork ?? true);
   if (endpoints.length === 0) return { state: 'unusable', reason: 'it has no usable client URL' };
-  const connect = (usesTls: boolean) => resolveTls(host, settings, { ...options, endpoints }, server, usesTls);
-  if (endpoints.some((url) => url.startsWith('https:'))) return connect(true);
+  const connect = ({ usesTls }: { readonly usesTls: boolean }) =>
+    resolveTls(host, settings, { ...options, endpoints }, server, usesTls);
+  if (endpoints.some((url) => url.startsWith('https:'))) return connect({ usesTls: true });
   // The other members can need TLS although the local endpoint does not. Without the files, that endpoint still works.
-  const secure = settings['cert-file'] || isTrueSetting(settings['auto-tls']) ? connect(true) : undefined;
-  return secure?.state === 'parsed' ? secure : connect(false);
+  const secure = settings['cert-file'] || isTrueSetting(settings['auto-tls']) ? connect({ usesTls: true }) : undefined;
+  return secure?.state === 'parsed' ? secure : connect({ usesTls: false });
 }
 
 function resolveTls(

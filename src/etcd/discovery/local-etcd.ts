@@ -62,7 +62,7 @@ export async function findLocalEtcd(query: LocalEtcdQuery, requests?: DeferredRe
 /** Lists every description of the etcd with this data directory, such as its manifest and its process. */
 export function listServerEntries(hostRoot: string | undefined, dataDir: string): Promise<readonly ServerEntry[]> {
   return runDeferredReads(() =>
-    listServers(openHost(hostRoot), true).servers.filter(
+    listServers(openHost(hostRoot), { hasDataDir: true }).servers.filter(
       ({ server, isTrusted }) => isTrusted && server.dataDir !== undefined && isSameDataDir(server.dataDir, dataDir),
     ),
   );
@@ -74,7 +74,7 @@ function searchFiles(
   localAddresses: readonly TcpAddress[],
 ): LocalEtcdSearch {
   const host = openHost(hostRoot);
-  const discovered = listServers(host, dataDir !== undefined);
+  const discovered = listServers(host, { hasDataDir: dataDir !== undefined });
   const describe = (entry: ServerEntry) => mergeEntries(host, entry, discovered.servers);
   if (dataDir !== undefined) {
     const entry = discovered.servers.find(
@@ -125,7 +125,7 @@ type ServerEntry = {
 };
 
 /** Lists every etcd configured in a file or process, and the first errors that could hide another. */
-function listServers(host: HostFiles, hasDataDir: boolean) {
+function listServers(host: HostFiles, { hasDataDir }: { readonly hasDataDir: boolean }) {
   const outcomes = distributionProbes.flatMap(({ id, probe }) =>
     (id === 'process' ? probeProcesses(host, maxProcesses) : probe(host)).map((location) => ({ id, ...location })),
   );

@@ -207,7 +207,11 @@ export function listUnreadableLaunches(host: HostFiles, { pid }: NextStartQuery)
   return [...new Map(failures.map((failure) => [failure.file || failure.problem, failure])).values()];
 }
 
-export function readUnitLaunch(host: HostFiles, name: string, withDropIns = true): Launch | undefined {
+export function readUnitLaunch(
+  host: HostFiles,
+  name: string,
+  { withDropIns = true }: { readonly withDropIns?: boolean | undefined } = {},
+): Launch | undefined {
   const unit = readUnit(host, name, withDropIns);
   const location = unit && probeUnit(host, unit);
   const server = location?.outcome.server;

@@ -159,7 +159,8 @@ function compareVolume({ server, path }: Launch, running: Launch): SettingDiffer
 function listOverridden(host: HostFiles, configured: Launch): SettingDifference[] {
   const { unit, program } = configured;
   const dropIns = unit?.files.slice(1) ?? [];
-  const base = unit && program && dropIns.length > 0 ? readUnitLaunch(host, unit.name, false) : undefined;
+  const base =
+    unit && program && dropIns.length > 0 ? readUnitLaunch(host, unit.name, { withDropIns: false }) : undefined;
   if (unit === undefined || base === undefined) return [];
   const variables = [
     ...base.variableSources.filter(({ isEnvFile }) => isEnvFile && base.configFile === undefined),

@@ -29,11 +29,11 @@ export function toConnectableUrl(url: URL): string {
 }
 
 /** Parses a client's comma-separated endpoints, where the scheme and the port (2379) are optional. */
-export function parseClientEndpoints(list: string | undefined, secure: boolean): string[] {
+export function parseClientEndpoints(list: string | undefined, defaultScheme: 'http' | 'https'): string[] {
   const texts = (list ?? '').split(',').flatMap((text) => {
     const trimmed = text.trim();
     if (trimmed === '') return [];
-    const url = /^[a-z]+:\/\//i.test(trimmed) ? trimmed : `${secure ? 'https' : 'http'}://${trimmed}`;
+    const url = /^[a-z]+:\/\//i.test(trimmed) ? trimmed : `${defaultScheme}://${trimmed}`;
     return [/:\d+\/?$/.test(url) ? url : `${url.replace(/\/+$/, '')}:2379`];
   });
   return [...new Set(splitUrls(texts.join(',')).map(toConnectableUrl))];

@@ -31,11 +31,15 @@ type Target = {
 /** The process itself. Tests replace it, so that they do not depend on where they run. */
 export type OwnProcess = { readonly files: HostFiles; readonly env: Readonly<Record<string, string | undefined>> };
 
-/** `isElsewhere`: members respond, but none was found here. In a pod, that counts only if processes are visible. */
+type VisibilityOptions = {
+  /** Members respond, but none was found here. In a pod, that counts only if processes are visible. */
+  readonly isElsewhere?: boolean | undefined;
+  readonly own?: OwnProcess | undefined;
+};
+
 export function detectVisibility(
   target: Target,
-  isElsewhere = false,
-  own: OwnProcess = { files: openHost(), env: process.env },
+  { isElsewhere = false, own = { files: openHost(), env: process.env } }: VisibilityOptions = {},
 ): Visibility {
   if (hasNoAddress(target)) return { kind: 'remote' };
   if (!isInPod(own)) return { kind: isElsewhere ? 'remote' : 'host' };

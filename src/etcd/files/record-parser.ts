@@ -14,6 +14,9 @@ export type WalRecord = {
   readonly previousCrc: number;
 };
 
+/** Whether a reader verifies the checksum of a record. */
+export type RecordCheck = 'verified' | 'unverified';
+
 export const hasValidChecksum = ({ type, data, crc, previousCrc }: WalRecord): boolean =>
   type === 'crc' || crc32c(data, previousCrc) === crc;
 
@@ -47,8 +50,8 @@ export function createRecordParser() {
   };
 
   return {
-    /** Returns undefined if the buffer holds no complete, valid record. Skips the checksum unless `verify` is set. */
-    next: (verify: boolean): WalRecord | undefined => {
+    /** Returns undefined if the buffer holds no complete, valid record. */
+    next: (check: RecordCheck): WalRecord | undefined => {
       partial = false;
       if (!hasBytes(headerBytes)) return undefined;
       const start = offset - bufferStart;
@@ -58,7 +61,7 @@ export function createRecordParser() {
       partial = true;
       if (length > maxRecordBytes || !hasBytes(headerBytes + length)) return undefined;
       const record = readRecord(buffer.subarray(start + headerBytes, start + headerBytes + length), offset, crc);
-      if (record === undefined || (verify && !hasValidChecksum(record))) return undefined;
+      if (record === undefined || (check === 'verified' && !hasValidChecksum(record))) return undefined;
       partial = false;
       crc = record.crc;
       // If the highest bit is set, the top byte holds the length of the padding.

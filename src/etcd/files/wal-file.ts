@@ -1,7 +1,7 @@
 import { closeSync, fstatSync, readdirSync, readSync } from 'node:fs';
 import { openRegularFile } from '../../system/guarded-fs/direct-calls.ts';
 import { forEachField, readNumberField, readUint64Field } from './protobuf-fields.ts';
-import { createRecordParser, type WalRecord, walChunkBytes } from './record-parser.ts';
+import { createRecordParser, type RecordCheck, type WalRecord, walChunkBytes } from './record-parser.ts';
 
 /** An open WAL file, which etcd can still be appending to. */
 export type WalFile = ReturnType<typeof openWalFile>;
@@ -27,13 +27,13 @@ export function openWalFile(path: string) {
   };
 
   return {
-    /** Returns undefined if there is no complete record yet. Skips the checksum unless `verify` is set. */
-    next: (verify: boolean = true): WalRecord | undefined => {
-      let record = parser.next(verify);
+    /** Returns undefined if there is no complete record yet. */
+    next: (check: RecordCheck = 'verified'): WalRecord | undefined => {
+      let record = parser.next(check);
       // The first read can reveal the length of a record that needs a larger buffer.
       for (let reads = 0; record === undefined && reads < 2; reads += 1) {
         load();
-        record = parser.next(verify);
+        record = parser.next(check);
       }
       return record;
     },

@@ -24,7 +24,7 @@ export type Login = {
   /** Rejects with an EtcdError if the kubeconfig is unusable. */
   readonly readContext: () => Promise<KubeContext>;
   /** With `isInteractive`, a credential plugin can use the terminal. Rejects with an EtcdError. */
-  readonly getCredentials: (isInteractive?: boolean) => Promise<ApiCredentials>;
+  readonly getCredentials: (options?: { readonly isInteractive?: boolean }) => Promise<ApiCredentials>;
   /** Discards the credentials, so that the next request reads the kubeconfig and runs its plugin again. */
   readonly invalidate: () => void;
 };
@@ -59,7 +59,7 @@ function createLogin(access: KubernetesAccess): Login {
   };
   return {
     readContext: async () => (await getSession()).context,
-    getCredentials: (isInteractive = false) => {
+    getCredentials: ({ isInteractive = false } = {}) => {
       if (pending !== undefined && performance.now() < retryAt) return pending;
       retryAt = Number.POSITIVE_INFINITY;
       pending = authenticate(isInteractive);

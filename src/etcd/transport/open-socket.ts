@@ -17,15 +17,15 @@ type OpenSocketOptions = {
   readonly protocol: 'h2' | 'http/1.1';
   readonly signal: AbortSignal;
   /** Called with true at the start, and with false when the TCP handshake is complete. */
-  readonly onDial?: ((isDialing: boolean) => void) | undefined;
+  readonly setDialing?: ((isDialing: boolean) => void) | undefined;
 };
 
 type OpenedSocket = { readonly socket: Socket; readonly certificate: X509Certificate | undefined };
 
 /** Connects without a proxy, and verifies the server's certificate for https. Rejects with an EtcdError. */
 export function openSocket(url: URL, options: OpenSocketOptions): Promise<OpenedSocket> {
-  const { tls, timeoutMs, protocol, signal, onDial } = options;
-  onDial?.(true);
+  const { tls, timeoutMs, protocol, signal, setDialing } = options;
+  setDialing?.(true);
   return new Promise((resolve, reject) => {
     const target = toSocketTarget(url, timeoutMs);
     const socket =
@@ -65,7 +65,7 @@ export function openSocket(url: URL, options: OpenSocketOptions): Promise<Opened
     };
     socket.once('connect', () => {
       connected = true;
-      onDial?.(false);
+      setDialing?.(false);
       // Whether the port is open says more than the damaged file does.
       if (url.protocol === 'https:' && tls.failure) fail(tls.failure);
     });

@@ -82,7 +82,11 @@ export async function findWalOwner(location: DataLocation | undefined): Promise<
     using wal = toDisposable(await openSegment(directory, (await listSegments(directory)).at(-1) ?? ''));
     await wal.load();
     // The metadata record precedes the entries in every file.
-    for (let record = wal.next(false); record !== undefined && record.type !== 'entry'; record = wal.next(false))
+    for (
+      let record = wal.next('unverified');
+      record !== undefined && record.type !== 'entry';
+      record = wal.next('unverified')
+    )
       if (record.type === 'metadata') return readWalOwner(record.data);
     return undefined;
   } catch {

@@ -3,6 +3,7 @@ import { toDisposable } from '../../system/disposable.ts';
 import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
 import { dropOldestEntries } from '../../util/collections.ts';
 import { readAnnouncement } from '../files/raft-requests.ts';
+import type { RecordCheck } from '../files/record-parser.ts';
 import { parseFirstIndex, type RaftEntry, readRaftEntry, readWalOwner, type WalOwner } from '../files/wal-file.ts';
 import { listSegments, openSegment, type WalSegment } from './wal-files.ts';
 
@@ -39,8 +40,8 @@ export function createWalFollower(directory: string) {
     current = undefined;
   };
 
-  const next = (verify: boolean): RaftEntry | undefined => {
-    for (let record = current?.next(verify); record !== undefined; record = current?.next(verify)) {
+  const next = (check: RecordCheck): RaftEntry | undefined => {
+    for (let record = current?.next(check); record !== undefined; record = current?.next(check)) {
       if (record.type === 'metadata') owner = readWalOwner(record.data);
       if (record.type !== 'entry') continue;
       const entry = readRaftEntry(record.data);
@@ -56,7 +57,7 @@ export function createWalFollower(directory: string) {
   };
 
   const skipChunk = () => {
-    while (next(false)) {
+    while (next('unverified')) {
       // Only the offset and the index matter here.
     }
   };
@@ -80,7 +81,7 @@ export function createWalFollower(directory: string) {
     if (name === undefined) return false;
     using segment = toDisposable(await openSegment(directory, name));
     for await (const _ of loadChunks(segment))
-      for (let record = segment.next(false); record !== undefined; record = segment.next(false))
+      for (let record = segment.next('unverified'); record !== undefined; record = segment.next('unverified'))
         if (record.type === 'entry') noteAnnouncement(readRaftEntry(record.data));
     return true;
   };
@@ -120,7 +121,7 @@ export function createWalFollower(directory: string) {
      * WAL if it was replaced, and throws if it cannot be read.
      */
     loadNew,
-    /** Returns the chunk's next unseen entry, which is valid until the next call. `verify` enables checksums. */
+    /** Returns the chunk's next unseen entry, which is valid until the next call. */
     next,
     skipChunk,
     /** The highest raft index seen. */

@@ -5,6 +5,7 @@ import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
 import { errorMessage } from '../../text/errors.ts';
 import { shorten } from '../../util/shorten.ts';
 import { readRequest } from '../files/raft-requests.ts';
+import type { RecordCheck } from '../files/record-parser.ts';
 import type { IsServerName } from '../files/server-names.ts';
 import { findLocalWal, type LocalConnection } from './local-connection.ts';
 import { type DataLocation, resolveWalDirectory } from './wal-files.ts';
@@ -28,7 +29,7 @@ type Follower = ReturnType<typeof createWalFollower>;
 /** Counts writes by writer in a local WAL, which is opened on the first `read`. */
 export function createWalSampler(location: DataLocation, skipNodes = false, isServerName?: IsServerName) {
   let wal: { readonly directory: string; readonly follower: Follower } | undefined;
-  const counter = createWriteCounter(skipNodes, isServerName);
+  const counter = createWriteCounter({ skipNodes, isServerName });
   let readAt: number | undefined;
   let isReading = false;
   let closed = false;
@@ -47,7 +48,7 @@ export function createWalSampler(location: DataLocation, skipNodes = false, isSe
       const startUsage = process.cpuUsage();
       let spentMs = 0;
       for (; spentMs < sliceMs; spentMs = performance.now() - start) {
-        const entry = follower.next(weight > 0);
+        const entry = follower.next(pickRecordCheck(weight));
         if (entry === undefined) break;
         // Elections and membership changes are not client requests.
         if (entry.type !== 0 || entry.data.length === 0) continue;
@@ -222,3 +223,6 @@ export function createLocalWalSampler(connection: LocalConnection, isServerName?
     },
   };
 }
+
+/** An entry of weight 0 is skipped, so its checksum does not matter. */
+const pickRecordCheck = (weight: number): RecordCheck => (weight > 0 ? 'verified' : 'unverified');

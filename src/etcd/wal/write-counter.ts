@@ -42,8 +42,13 @@ export type WalListener = {
   readonly onMissed: () => void;
 };
 
+type WriteCounterOptions = {
+  readonly skipNodes?: boolean | undefined;
+  readonly isServerName?: IsServerName | undefined;
+};
+
 /** Adds up writes between two samples. */
-export function createWriteCounter(skipNodes = false, isServerName?: IsServerName) {
+export function createWriteCounter({ skipNodes = false, isServerName }: WriteCounterOptions = {}) {
   const findAuthor = createAuthorFinder(isServerName);
   const rows = new Map<string, WriterTotals>();
   /** Most keys are written repeatedly. The cache also lets samples share one copy of each key string. */

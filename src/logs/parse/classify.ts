@@ -75,18 +75,25 @@ export function createLineClassifier(
     if (line.isRepeated) return;
     if (parsed === undefined || !isFromEtcd(line, parsed)) {
       const program = line.program?.name;
-      const at = times.resolve(line, program === 'systemd' || program === 'kernel' || text.includes('(total time: '));
+      const isRelevant = program === 'systemd' || program === 'kernel' || text.includes('(total time: ');
+      const at = times.resolve(line, { isRelevant });
       const isUnconfirmed = canBeEtcdFailure(line) || undefined;
       const isZoneAssumed = (program === 'kernel' && at !== undefined && !times.hasZone()) || undefined;
       emit({ kind: 'other', text, program, pid, source, at, isZoneAssumed, isUnconfirmed });
     } else if (parsed.line === undefined)
-      emit({ kind: 'unparsed', reason: parsed.reason ?? 'form', lineNumber, source, at: times.resolve(line, true) });
+      emit({
+        kind: 'unparsed',
+        reason: parsed.reason ?? 'form',
+        lineNumber,
+        source,
+        at: times.resolve(line, { isRelevant: true }),
+      });
     else {
       const { level, message, fields, program } = parsed.line;
       const isTruncated = parsed.reason === undefined ? undefined : true;
       emit({
         kind: 'etcd',
-        line: { at: times.resolve(line, true), level, message, fields, program },
+        line: { at: times.resolve(line, { isRelevant: true }), level, message, fields, program },
         source,
         isTruncated,
       });

@@ -19,7 +19,7 @@ export type TimeResolver = {
   readonly lookAhead: (timestamps: LineTimestamps) => void;
   readonly readJournalHeader: (text: string) => void;
   /** Returns epoch ms, and must be called in line order. Assumptions are noted only for relevant lines. */
-  readonly resolve: (timestamps: LineTimestamps, isRelevant: boolean) => number | undefined;
+  readonly resolve: (timestamps: LineTimestamps, options: { readonly isRelevant: boolean }) => number | undefined;
   /** Whether the lines so far show the time zone of their envelopes. */
   readonly hasZone: () => boolean;
   readonly notes: () => readonly string[];
@@ -34,13 +34,13 @@ export function createTimeResolver({ changedAt, isLocal }: LogOrigin): TimeResol
   let span: { first: number; last: number; latest: number } | undefined;
   let isYearFromLog = false;
 
-  function learnYear({ inner, outer }: LineTimestamps, isLookahead: boolean): void {
+  function learnYear({ inner, outer }: LineTimestamps, { isLookahead }: { readonly isLookahead: boolean }): void {
     const datedOuter = outer?.hasYear ? outer : undefined;
     const dated = inner?.hasYear ? inner : datedOuter;
     if (dated !== undefined && !(isLookahead && isYearFromLog)) [learned.near, isYearFromLog] = [dated.clockMs, true];
   }
 
-  function learnZones({ inner, outer }: LineTimestamps, isLookahead: boolean): void {
+  function learnZones({ inner, outer }: LineTimestamps, { isLookahead }: { readonly isLookahead: boolean }): void {
     const shift = inner && outer && getZoneShift(inner, outer);
     let [innerOffset, outerOffset] = [inner?.offsetMs, outer?.offsetMs];
     if (shift !== undefined && innerOffset !== undefined) outerOffset ??= innerOffset - shift;
@@ -88,8 +88,8 @@ export function createTimeResolver({ changedAt, isLocal }: LogOrigin): TimeResol
 
   return {
     lookAhead(timestamps) {
-      learnYear(timestamps, true);
-      learnZones(timestamps, true);
+      learnYear(timestamps, { isLookahead: true });
+      learnZones(timestamps, { isLookahead: true });
       const timestamp = timestamps.inner ?? timestamps.outer;
       if (learned.near !== undefined || timestamp === undefined) return;
       const last = inferYear(timestamp, span?.last ?? end.at);
@@ -102,9 +102,9 @@ export function createTimeResolver({ changedAt, isLocal }: LogOrigin): TimeResol
       if (last !== undefined || at < end.at) end = { at, basis: 'the journal header' };
       learned.outer ??= (last ?? first).offsetMs;
     },
-    resolve(timestamps, isRelevant) {
-      learnYear(timestamps, false);
-      learnZones(timestamps, false);
+    resolve(timestamps, { isRelevant }) {
+      learnYear(timestamps, { isLookahead: false });
+      learnZones(timestamps, { isLookahead: false });
       const { inner, outer } = timestamps;
       if (inner?.offsetMs !== undefined) return inner.clockMs - inner.offsetMs;
       const shift = inner && outer && getZoneShift(inner, outer);

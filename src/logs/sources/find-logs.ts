@@ -77,7 +77,9 @@ function findLogFiles(pattern: string, root: string, since: number, maxBytes = d
     // A compressed file would expand to many times the size of the tail.
     if (remaining <= 0 || (maxBytes < defaultMaxBytes && /\.(?:gz|zst|xz|bz2|lz4)$/.test(path))) return [];
     const source =
-      bytes <= remaining ? createFileSource(path, bytes, true) : createTailSource(path, bytes - remaining, remaining);
+      bytes <= remaining
+        ? createFileSource(path, bytes, { isLocal: true })
+        : createTailSource(path, bytes - remaining, remaining);
     return {
       ...source,
       open: (options: OpenOptions) => source.open({ ...options, guard: (read) => guardRead(path, read) }),
@@ -108,7 +110,7 @@ function statFile(path: string) {
 
 /** Starts at the first full line after `start`. A compressed file is read from its beginning. */
 const createTailSource = (path: string, start: number, bytes: number): LogSource => ({
-  ...createFileSource(path, bytes, true),
+  ...createFileSource(path, bytes, { isLocal: true }),
   async *open(options) {
     for await (const content of openInputFiles(path, options))
       yield content.formats.length > 0 || content.kind !== undefined
@@ -128,7 +130,7 @@ async function* skipPartialLine(bytes: AsyncIterable<Buffer>): AsyncGenerator<Bu
 
 /** Expands directories recursively, and deduplicates files by inode. */
 export function expandLogPaths(paths: readonly string[]): FoundLogs {
-  const toSource = (path: string, bytes?: number) => createFileSource(path, bytes, false);
+  const toSource = (path: string, bytes?: number) => createFileSource(path, bytes, { isLocal: false });
   const sources: LogSource[] = [];
   const gaps = new Set<string>();
   const seen = new Set<string>();

@@ -50,7 +50,11 @@ export type FoundLogs = {
 /** A decompressed file. A journal has only a name and bytes. */
 type LogContent = Pick<InputFile, 'name' | 'bytes'> & Partial<InputFile>;
 
-export const createFileSource = (path: string, bytes: number | undefined, isLocal: boolean): LogSource => ({
+export const createFileSource = (
+  path: string,
+  bytes: number | undefined,
+  { isLocal }: { readonly isLocal: boolean },
+): LogSource => ({
   name: getInputName(path),
   bytes,
   isLocal,

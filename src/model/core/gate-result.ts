@@ -71,6 +71,8 @@ type RestartWarning = {
   readonly losesData?: boolean | undefined;
 };
 
+type RefusalOptions = Partial<Pick<Refusal, 'isTransient'>>;
+
 export const closesGate = (result: GateResult): result is Refusal =>
   result.answer !== 'yes' && result.answer !== 'note';
 
@@ -88,7 +90,12 @@ function note(id: string, reason: string, remedy?: Step): Caveat {
   return { id, answer: 'note', reason, remedy };
 }
 
-function no<Id extends string>(id: Id, reason: string, remedy: Step, isTransient = false): Refusal<Id> {
+function no<Id extends string>(
+  id: Id,
+  reason: string,
+  remedy: Step,
+  { isTransient = false }: RefusalOptions = {},
+): Refusal<Id> {
   return { id, answer: 'no', reason, remedy, isTransient };
 }
 
@@ -96,11 +103,16 @@ function wait<Id extends string>(id: Id, reason: string, remedy: Step): Refusal<
   return { id, answer: 'wait', reason, remedy, isTransient: true };
 }
 
-function unknown<Id extends string>(id: Id, reason: string, remedy: Step, isTransient = false): Refusal<Id> {
+function unknown<Id extends string>(
+  id: Id,
+  reason: string,
+  remedy: Step,
+  { isTransient = false }: RefusalOptions = {},
+): Refusal<Id> {
   return { id, answer: 'unknown', reason, remedy, isTransient };
 }
 
 /** An unknown that the next samples are likely to resolve. */
 function pending<Id extends string>(id: Id, reason: string): Refusal<Id> {
-  return unknown(id, reason, 'try again in a few seconds', true);
+  return unknown(id, reason, 'try again in a few seconds', { isTransient: true });
 }

@@ -48,16 +48,14 @@ export type BucketIncrease = { readonly bounds: readonly number[]; readonly coun
 export function computeBucketIncrease(pair: PagePair, family: string, where?: LabelFilter): BucketIncrease | undefined {
   const to = getHistogramIndex(pair.to.shape, family, where);
   if (!to || !hasSameBounds(pair, to.bounds, family, where)) return undefined;
-  const counts = countObservations(pair, to.buckets, pair.restarted) ?? countObservations(pair, to.buckets, true) ?? [];
+  const counts =
+    countObservations(pair, to.buckets) ?? countObservations({ ...pair, restarted: true }, to.buckets) ?? [];
   return { bounds: to.bounds, counts };
 }
 
 /** Returns undefined if a bucket fell. The whole histogram was then reset, even if other buckets are higher. */
-function countObservations(
-  pair: PagePair,
-  buckets: readonly (readonly number[])[],
-  restarted: boolean,
-): number[] | undefined {
+function countObservations(pair: PagePair, buckets: readonly (readonly number[])[]): number[] | undefined {
+  const { restarted } = pair;
   const [{ values }, before] = [pair.to, restarted ? undefined : alignValues(pair)];
   const counts: number[] = [];
   let below = 0;

@@ -38,7 +38,7 @@ export function findOlderPage(start: Moment, end: Moment, id: string): Moment {
 function listPairs(start: Moment, end: Moment, id: string): PagePair[] {
   const pairs: PagePair[] = [];
   let from = start;
-  const extendTo = (to: Moment | undefined, restarted: boolean) => {
+  const extendTo = (to: Moment | undefined, { restarted }: Pick<PagePair, 'restarted'>) => {
     const before = from.member(id)?.metrics;
     const after = to?.member(id)?.metrics;
     if (!before || !to || !after || to.sampleNumber <= from.sampleNumber) return;
@@ -53,16 +53,16 @@ function listPairs(start: Moment, end: Moment, id: string): PagePair[] {
     // Without a start time, only a falling counter reveals a restart, so each page is compared with the next.
     for (let number = start.sampleNumber + 1; number <= end.sampleNumber; number += 1) {
       const restarted = resets.some(({ sampleNumber }) => sampleNumber === number);
-      extendTo(end.earlier(number), restarted);
+      extendTo(end.earlier(number), { restarted });
     }
     return pairs;
   }
   const next = resets.findLastIndex(({ sampleNumber }) => sampleNumber <= start.sampleNumber) + 1;
   for (const { sampleNumber, value: lastBefore } of resets.slice(next)) {
-    extendTo(end.earlier(lastBefore), false);
-    extendTo(end.earlier(sampleNumber), true);
+    extendTo(end.earlier(lastBefore), { restarted: false });
+    extendTo(end.earlier(sampleNumber), { restarted: true });
   }
-  extendTo(end, false);
+  extendTo(end, { restarted: false });
   return pairs;
 }
 

@@ -128,10 +128,10 @@ export const getDrain = (facts: Facts, member: MemberView): DrainAssessment =>
 
 /** Only the worst reason against the next start counts, because the others tend to follow from it. */
 function listBlockers(conditions: readonly CheckedCondition[], label: string): readonly Refusal[] {
-  const select = (isStart: boolean) =>
-    conditions.flatMap(({ group, blockers }) => ((group === 'next start') === isStart ? blockers : []));
-  const [risk] = select(true).toSorted((a, b) => rank(a) - rank(b));
-  const blockers = [...select(false), ...(risk ? [describeRestartRisk(risk, label)] : [])];
+  const startBlockers = conditions.flatMap(({ group, blockers }) => (group === 'next start' ? blockers : []));
+  const otherBlockers = conditions.flatMap(({ group, blockers }) => (group === 'next start' ? [] : blockers));
+  const [risk] = startBlockers.toSorted((a, b) => rank(a) - rank(b));
+  const blockers = [...otherBlockers, ...(risk ? [describeRestartRisk(risk, label)] : [])];
   return blockers.sort((a, b) => rank(a) - rank(b));
 }
 

@@ -113,7 +113,7 @@ function checkLock(facts: Facts): Refusal<ProblemId> | undefined {
   const lock = findActiveLock(facts);
   if (lock === undefined) return undefined;
   const { brief, reason, release } = describeLock(lock, facts);
-  return { ...no('lock', reason, release, !lock.isPermanent), brief, exemptId: lock.memberId };
+  return { ...no('lock', reason, release, { isTransient: !lock.isPermanent }), brief, exemptId: lock.memberId };
 }
 
 /** Blocks the maintenance of every member, because the forced one can restart at any time. */
@@ -135,7 +135,7 @@ function checkMember(member: MemberView): Refusal<ProblemId> | undefined {
       : unknown('no-status', `the status of ${label} cannot be read`, investigate);
   const id = isVoter(member) && !problem.isMinor ? 'failed-voter' : 'degraded-member';
   const create = state.kind === 'unknown' ? unknown : no;
-  return { ...create(id, `${label} ${problem.text}`, investigate, problem.isTransient), exemptId };
+  return { ...create(id, `${label} ${problem.text}`, investigate, { isTransient: problem.isTransient }), exemptId };
 }
 
 function checkUnknownMembers(facts: Facts) {
@@ -153,7 +153,7 @@ function checkUnknownMembers(facts: Facts) {
         `${joinLabels(unreachable)} cannot be queried from here`,
         'pass one address per member with --endpoints, and try again',
         // Its address can be unknown only because it is rebooting.
-        unreachable.every(({ id }) => id === findActiveLock(facts)?.memberId),
+        { isTransient: unreachable.every(({ id }) => id === findActiveLock(facts)?.memberId) },
       ),
     unseen.length > 0 && pending('no-address', `the state of ${joinLabels(unseen)} is not known yet`),
     suspects.length > 0 && pending('divergence', `the data of ${joinLabels(suspects)} possibly differs`),
@@ -173,16 +173,16 @@ function checkRaft(facts: Facts) {
     ...members
       .filter((member) => isVoter(member) && hasIssue(member, 'defragmenting'))
       .map(({ id, label }) => ({
-        ...no('defrag', `${label} is being defragmented`, waitAndRetry, true),
+        ...no('defrag', `${label} is being defragmented`, waitAndRetry, { isTransient: true }),
         exemptId: id,
       })),
     facts.isLeaderUnstable === true && {
-      ...no('leader-changes', 'leadership is unstable', investigate, true),
+      ...no('leader-changes', 'leadership is unstable', investigate, { isTransient: true }),
       ignoredAs: facts.hasFailedOverOften ? undefined : ('leader-changes' as const),
     },
     members.some((member) => hasIssue(member, 'snapshot-transfer')) &&
-      no('snapshot', 'a snapshot is being sent to a member', waitAndRetry, true),
+      no('snapshot', 'a snapshot is being sent to a member', waitAndRetry, { isTransient: true }),
     facts.commitsStalledSince !== undefined &&
-      no('no-commits', 'the leader is not committing writes', investigate, true),
+      no('no-commits', 'the leader is not committing writes', investigate, { isTransient: true }),
   ];
 }

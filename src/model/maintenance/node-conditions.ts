@@ -83,7 +83,7 @@ function checkShortfall({ label, shortfall }: MemberView): Refusal | undefined {
   const reason = describeShortfall(shortfall, label);
   if (!isOverdue(shortfall)) return wait('node-not-ready', reason, 'wait until that node is back, then try again');
   const remedy = `check the ${joinNames(shortfall.programs) || 'kubelet'} on ${label}, or reboot that node`;
-  return no('node-not-ready', reason, remedy, shortfall.seconds < timings.rebootSeconds);
+  return no('node-not-ready', reason, remedy, { isTransient: shortfall.seconds < timings.rebootSeconds });
 }
 
 /** The running API servers by where they are, and the hosts of the dead ones. */
@@ -125,7 +125,7 @@ function checkLastApiServer(context: DrainContext): Refusal | undefined {
   const others = `${plural(down, 'the one', 'those')} on ${joinNames(down)} ${plural(down, 'is', 'are')} down`;
   const remedy = 'bring another API server back first';
   if (isOwnRunning) {
-    const refusal = no('last-api-server', `it runs the last API server: ${others}`, remedy, true);
+    const refusal = no('last-api-server', `it runs the last API server: ${others}`, remedy, { isTransient: true });
     return { ...refusal, brief: `${member.label} runs the last API server` };
   }
   // An external etcd has no node, and a dedicated etcd node has another address than the API server.

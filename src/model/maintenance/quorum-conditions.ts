@@ -53,7 +53,9 @@ export const quorumRules = {
 
 /** The other voters that have no problem. With `--ignore latency`, slow voters count too. */
 export const listHealthyVoters = ({ ignoredReasons }: Facts, others: readonly MemberView[]): readonly MemberView[] =>
-  others.filter((other) => findVoterProblem(other, ignoredReasons?.includes('latency')) === undefined);
+  others.filter(
+    (other) => findVoterProblem(other, { acceptsLatency: ignoredReasons?.includes('latency') }) === undefined,
+  );
 
 /** "1 healthy voter of 3 would remain, 2 needed" */
 export function describeVotersLeft({ facts, healthy }: DrainContext): string {
@@ -66,7 +68,7 @@ export function describeVotersLeft({ facts, healthy }: DrainContext): string {
 const unproven = (reason: string): Refusal => pending('unproven', reason);
 
 const countResponding = ({ others }: DrainContext): number =>
-  others.filter((other) => findVoterProblem(other, true) === undefined).length;
+  others.filter((other) => findVoterProblem(other, { acceptsLatency: true }) === undefined).length;
 
 /** Whether the quorum would be complete if slow voters counted. */
 const lacksOnlySpeed = (context: DrainContext): boolean => countResponding(context) >= context.facts.quorum.needed;
@@ -160,7 +162,7 @@ function checkVoterCount(context: DrainContext): Refusal | undefined {
       problems.length === 0
         ? 'add a voter before you take this one down'
         : 'wait until the other voters are healthy, or fix them',
-      problems.filter(({ isTransient }) => isTransient).length >= missing,
+      { isTransient: problems.filter(({ isTransient }) => isTransient).length >= missing },
     ),
     brief: texts[0] ?? 'writes would stop',
     excess: problems[0]?.excess,
@@ -193,7 +195,12 @@ function checkRoundTrips({ facts, healthy }: DrainContext): Refusal | undefined 
   const suspects = healthy.filter(({ mayHaveSlowNetwork }) => mayHaveSlowNetwork);
   if (suspects.length === 0 || healthy.length - suspects.length >= facts.quorum.needed) return undefined;
   const brief = `still measuring the peer RTT of ${joinLabels(suspects)}`;
-  return { ...unknown('round-trips', `${brief}, which has been high before`, 'try again with --wait 2m', true), brief };
+  return {
+    ...unknown('round-trips', `${brief}, which has been high before`, 'try again with --wait 2m', {
+      isTransient: true,
+    }),
+    brief,
+  };
 }
 
 /** A process that has just started cannot tell a burst from a slow disk that an older one would refuse. */
@@ -237,13 +244,15 @@ function checkReads({ facts, member, healthy }: DrainContext): Refusal | undefin
   const remedy = 'if this lasts, run etcdoc check';
   if (late.length > 0) {
     const reason = `reads through ${joinLabels(late)} do not complete in time`;
-    return facts.isHistoryShort ? unknown('leader-link', reason, remedy, true) : wait('leader-link', reason, remedy);
+    return facts.isHistoryShort
+      ? unknown('leader-link', reason, remedy, { isTransient: true })
+      : wait('leader-link', reason, remedy);
   }
   return unknown(
     'leader-link',
     `${joinLabels(untested)} ${plural(untested, 'has', 'have')} not served a read yet`,
     remedy,
-    true,
+    { isTransient: true },
   );
 }
 
@@ -272,7 +281,7 @@ function checkWriteEvidence({ facts, member, healthy }: DrainContext): Refusal |
   if (failed.length > 0) {
     const remedy = `check the disk and the peer network of ${joinLabels(failed)}, also with large packets`;
     return {
-      ...unknown('write-evidence', describeWriteFailures(failed), remedy, true),
+      ...unknown('write-evidence', describeWriteFailures(failed), remedy, { isTransient: true }),
       brief: 'the write test failed',
     };
   }
@@ -283,7 +292,9 @@ function checkWriteEvidence({ facts, member, healthy }: DrainContext): Refusal |
   // A working control plane renews its leases every few seconds, so it is never idle.
   if (facts.controlPlane !== undefined) {
     const remedy = 'find out why the API server is not writing (etcdoc check), then try again';
-    const blocker = unknown('write-evidence', `Kubernetes is not writing to etcd, so ${problem}`, remedy, true);
+    const blocker = unknown('write-evidence', `Kubernetes is not writing to etcd, so ${problem}`, remedy, {
+      isTransient: true,
+    });
     return { ...blocker, brief: 'Kubernetes is not writing, disks not verified' };
   }
   const reason = `the cluster is idle, so ${problem}`;
@@ -292,5 +303,8 @@ function checkWriteEvidence({ facts, member, healthy }: DrainContext): Refusal |
     command:
       `etcdoc check --can-drain ${quoteShellArg(member.label)} --write-test ${facts.connectionFlags ?? ''}`.trimEnd(),
   };
-  return { ...unknown('write-evidence', reason, remedy, true), brief: 'cluster is idle, disks not verified' };
+  return {
+    ...unknown('write-evidence', reason, remedy, { isTransient: true }),
+    brief: 'cluster is idle, disks not verified',
+  };
 }

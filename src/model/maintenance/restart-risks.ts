@@ -28,14 +28,14 @@ type Member = Pick<MemberView, 'sample'>;
 
 /** The rules by the condition of the drain gate that they belong to, worst first. */
 export const restartRules = {
-  storage: (member, { members }) => checkStorage(member, members.length > 1),
+  storage: (member, { members }) => checkStorage(member, { hasPeers: members.length > 1 }),
   files: (member: Member) => checkNextStart(member, (effect) => effect !== 'supervisor'),
   unit: (member: Member) => checkNextStart(member, (effect) => effect === 'supervisor'),
   'peer-certificates': (member, facts) =>
     [
       checkOwnCertificate(member, facts),
       checkPeersCertificates(member, facts),
-      checkCaFiles(member, facts.at, facts.quorum.voters > 1),
+      checkCaFiles(member, facts.at, { hasPeers: facts.quorum.voters > 1 }),
     ].filter(isPresent),
 } as const satisfies Readonly<Record<string, (member: MemberView, facts: Facts) => readonly Objection[]>>;
 
@@ -45,11 +45,11 @@ export const listRestartRisks = (member: MemberView, facts: Facts): readonly Obj
 
 /** The results of the rules that need only the sample of the member's host, by condition. */
 export const listHostObjections = (sample: MemberSample, at: number) => ({
-  storage: checkStorage({ sample }, true),
-  'volatile-storage': checkVolatileStorage({ sample }, true),
+  storage: checkStorage({ sample }, { hasPeers: true }),
+  'volatile-storage': checkVolatileStorage({ sample }, { hasPeers: true }),
   files: restartRules.files({ sample }),
   unit: restartRules.unit({ sample }),
-  'peer-certificates': [checkCaFiles({ sample }, at, true)].filter(isPresent),
+  'peer-certificates': [checkCaFiles({ sample }, at, { hasPeers: true })].filter(isPresent),
 });
 
 const toObjection = (answer: StartFault['answer'], id: string, reason: string, remedy: string): Objection => ({
@@ -138,7 +138,7 @@ const volatileStorageTexts: Readonly<Partial<Record<Storage, string>>> = {
 
 const listVolatileFiles = ({ sample }: Member) => sample.host?.startFiles?.volatileFiles ?? [];
 
-function checkStorage(member: Member, hasPeers: boolean): readonly Objection[] {
+function checkStorage(member: Member, { hasPeers }: { readonly hasPeers: boolean }): readonly Objection[] {
   return listVolatileFiles(member).flatMap(({ storage, path }) => {
     const risk = storageRisks[storage];
     if (risk === undefined) return [];
@@ -149,7 +149,7 @@ function checkStorage(member: Member, hasPeers: boolean): readonly Objection[] {
 }
 
 /** Only the drain gate has this rule, because such storage can be deliberate and an upgrade needs no reboot. */
-export function checkVolatileStorage(member: Member, hasPeers: boolean): readonly Refusal[] {
+export function checkVolatileStorage(member: Member, { hasPeers }: { readonly hasPeers: boolean }): readonly Refusal[] {
   return listVolatileFiles(member).flatMap(({ storage, path, isWal }) => {
     const text = volatileStorageTexts[storage];
     if (text === undefined) return [];
@@ -227,7 +227,7 @@ function checkPeersCertificates(member: MemberView, facts: Facts): Objection | u
 const listCaFiles = ({ sample }: Member) => sample.host?.startFiles?.caFiles ?? [];
 const isPeerCa = ({ flag }: CaFile) => flag === 'peer-trusted-ca-file';
 
-function checkCaFiles(member: Member, at: number, hasPeers: boolean): Objection | undefined {
+function checkCaFiles(member: Member, at: number, { hasPeers }: { readonly hasPeers: boolean }): Objection | undefined {
   const files = listCaFiles(member);
   const hasTlsPeers = hasPeers && member.sample.peerUrls[0]?.startsWith('https:');
   const peerCa = hasTlsPeers ? files.find(isPeerCa) : undefined;

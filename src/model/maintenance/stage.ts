@@ -112,7 +112,7 @@ function describeNode(context: NodeContext): MaintenanceStage | undefined {
     case 'etcd-restarted':
       return describeDoubt(context, `etcd restarted on ${label}`, 'the node has not reported a reboot');
     case 'not-back':
-      return describeNotBack(view, member, steps.phase.shortfall, steps.backAt !== undefined);
+      return describeNotBack(view, member, steps.phase.shortfall, { hasRestarted: steps.backAt !== undefined });
     case 'back':
       return describeAfterReboot(context);
     case 'done':
@@ -241,7 +241,7 @@ function describeNotBack(
   view: ClusterView,
   member: MemberView,
   shortfall: NodeShortfall,
-  hasRestarted: boolean,
+  { hasRestarted }: { readonly hasRestarted: boolean },
 ): MaintenanceStage {
   const named = describeShortfall(shortfall, member.label);
   const keep = listKeepOthersForms(view, member);
@@ -281,7 +281,7 @@ function describeLockHolder(view: ClusterView, member: MemberView, done: readonl
       goOn: keepOthersUntil(view, member, 'is back'),
     };
   if (isUnavailable(member)) return { headline: `${label} is down.`, goOn: stopUntilBack(view, member) };
-  if (shortfall && hasRestarted) return describeNotBack(view, member, shortfall, true);
+  if (shortfall && hasRestarted) return describeNotBack(view, member, shortfall, { hasRestarted });
   if (hasRestarted) return { headline: `${label} is back.`, goOn: assessNextNodes(view, [...done, member]) };
   return {
     headline: `${label} holds the maintenance lock.`,

@@ -17,7 +17,7 @@ export const startRules = {
     prove: ({ member }) => proveStorage(member, 'its data survives a restart of etcd'),
   },
   'volatile-storage': {
-    findObjections: ({ facts, member }) => checkVolatileStorage(member, facts.members.length > 1),
+    findObjections: ({ facts, member }) => checkVolatileStorage(member, { hasPeers: facts.members.length > 1 }),
     prove: ({ member }) => proveStorage(member, 'its data is not in memory or on a root overlay'),
   },
   files: {

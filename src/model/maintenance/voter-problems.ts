@@ -33,7 +33,10 @@ export type VoterProblem = {
 };
 
 /** Returns what a member's state means for maintenance, or undefined if the member is healthy. */
-export function findVoterProblem(member: MemberView, acceptsLatency = false): VoterProblem | undefined {
+export function findVoterProblem(
+  member: MemberView,
+  { acceptsLatency = false }: { readonly acceptsLatency?: boolean | undefined } = {},
+): VoterProblem | undefined {
   const { state, ageSeconds = Number.POSITIVE_INFINITY, sample } = member;
   const isExpectedBack = ageSeconds < timings.rebootSeconds || sample.node?.cordoned === true;
   switch (state.kind) {

@@ -82,7 +82,7 @@ function diagnose(view: ClusterView): Diagnosis {
     return {
       ...base,
       badge: toBadge(view, state),
-      ...addRecentPast(view, heading, ended === undefined),
+      ...addRecentPast(view, heading, ended === undefined ? lookBackSeconds : timings.startSeconds),
       effect: view.kubernetes ? needsNodeShell : '',
       notes: notes.filter((note) => note !== unused),
       goOn,
@@ -94,7 +94,7 @@ function diagnose(view: ClusterView): Diagnosis {
   const heading = addRecentPast(
     view,
     { headline: stage?.headline ?? state.headline(view), brief: stage?.brief },
-    false,
+    timings.startSeconds,
   );
   const others = rankProblems(view, undefined).filter(({ isStanding }) => isStanding);
   return { ...base, badge, ...heading, effect, goOn, others };
@@ -119,10 +119,10 @@ type Heading = Pick<Diagnosis, 'headline' | 'brief' | 'short' | 'present'> & {
  * Adds what has failed recently. Line 1 stays as it is during a node's reboot, and mentions only the last moments while
  * it is about a maintenance.
  */
-function addRecentPast(view: ClusterView, { isRoutine, ...heading }: Heading, isPlain: boolean): Heading {
+function addRecentPast(view: ClusterView, { isRoutine, ...heading }: Heading, windowSeconds: number): Heading {
   if (view.nodeSteps?.some(isMaintenanceOpen)) return heading;
   const brief = heading.brief ?? trimPeriod(heading.headline);
-  const recap = recapRecentPast(view, isPlain ? lookBackSeconds : timings.startSeconds);
+  const recap = recapRecentPast(view, windowSeconds);
   if (recap === undefined) return heading;
   const headline = `${isRoutine ? brief : trimPeriod(heading.headline)}. ${recap}.`;
   return { headline, brief: `${brief}. ${recap}`, short: brief, present: heading.headline };

@@ -31,7 +31,7 @@ export function addObservations(earlier: Observations, { moment, view, stepMs }:
   const before = stepMs === 0 ? earlier : shiftObservations(earlier, stepMs);
   const gapFrom = moment.previous ? undefined : moment.earlier(moment.sampleNumber - 1)?.at;
   const gaps = gapFrom === undefined ? before.gaps : append(before.gaps, { at: gapFrom, endedAt: moment.at });
-  const outages = gapFrom === undefined ? before.outages : endOutage(before.outages, gapFrom, true);
+  const outages = gapFrom === undefined ? before.outages : endOutage(before.outages, gapFrom, { isCutShort: true });
   return {
     outages: addOutage(outages, view, moment.previous === undefined),
     gaps,
@@ -44,7 +44,11 @@ export const findQuorumAlert = (view: ClusterView): Alert | undefined =>
 
 const append = <T>(list: readonly T[], item: T): readonly T[] => [...list, item].slice(-maxTimelineEntries);
 
-function endOutage(outages: readonly Outage[], endedAt: number, isCutShort = false): readonly Outage[] {
+function endOutage(
+  outages: readonly Outage[],
+  endedAt: number,
+  { isCutShort = false }: { readonly isCutShort?: boolean | undefined } = {},
+): readonly Outage[] {
   const last = outages.at(-1);
   if (last === undefined || last.endedAt !== undefined) return outages;
   return outages.with(-1, { ...last, endedAt, isPartial: last.isPartial || isCutShort });

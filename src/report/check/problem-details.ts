@@ -76,7 +76,11 @@ function formatNewSteps(steps: readonly Step[], { printedSteps }: DetailsContext
 }
 
 /** The evidence, the steps and the warning of a problem, without what the report has already said about it. */
-function formatBody({ source, evidence, next, dont }: Problem, hasSteps: boolean, context: DetailsContext): string {
+function formatBody(
+  { source, evidence, next, dont }: Problem,
+  context: DetailsContext,
+  { hasSteps = true }: { readonly hasSteps?: boolean | undefined } = {},
+): string {
   const isMain = source === context.brief.diagnosis.source;
   // Evidence often omits its subject, so the same words under another problem are another fact.
   const why = isMain
@@ -101,11 +105,7 @@ function formatCause(problem: Problem, context: DetailsContext): string {
   return [
     wrapParagraph(`${heading} [${id}, ${certainty} confidence]`, formatSeverity(severity)),
     context.verbose || checks.length === 0 ? '' : wrapParagraph(`[${checks.join('] [')}]`, toLabel('check')),
-    formatBody(
-      headline === undefined ? { ...problem, evidence: [...effect, ...problem.evidence] } : problem,
-      true,
-      context,
-    ),
+    formatBody(headline === undefined ? { ...problem, evidence: [...effect, ...problem.evidence] } : problem, context),
   ].join('');
 }
 
@@ -133,7 +133,7 @@ function formatFindingGroup(group: readonly Finding[], next: Finding | undefined
   const hasBasis = verbose && basis !== '' && !(next?.check === id && next.source === basis);
   return [
     wrapParagraph(`${names}${text}${delay ? `; ${describeAlertDelay(delay)}` : ''} [${id}]`, formatSeverity(severity)),
-    isExplained ? '' : formatBody(problem, !isSetupAdvice(first, context), context),
+    isExplained ? '' : formatBody(problem, context, { hasSteps: !isSetupAdvice(first, context) }),
     hasBasis ? wrapParagraph(basis, `${indent}source: `) : '',
   ].join('');
 }

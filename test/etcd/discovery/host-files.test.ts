@@ -84,13 +84,13 @@ test('a loopback URL in another network namespace is not used', () => {
 });
 
 test("parses endpoints in etcdctl's format", () => {
-  expect(parseClientEndpoints('a, b:1,http://c,https://[::1]:5/', true)).toEqual([
+  expect(parseClientEndpoints('a, b:1,http://c,https://[::1]:5/', 'https')).toEqual([
     'https://a:2379',
     'https://b:1',
     'http://c:2379',
     'https://[::1]:5',
   ]);
-  expect(parseClientEndpoints(undefined, false)).toEqual([]);
+  expect(parseClientEndpoints(undefined, 'http')).toEqual([]);
 });
 
 test('maps pod paths to host paths, innermost mount first', () => {

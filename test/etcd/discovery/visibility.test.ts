@@ -29,7 +29,7 @@ function createContainer(files: readonly string[], volumes: readonly string[] = 
 }
 
 const detect = (env = {}, hostRoot?: string, isElsewhere = false) =>
-  detectVisibility({ hostRoot }, isElsewhere, { files: openHost(root), env });
+  detectVisibility({ hostRoot }, { isElsewhere, own: { files: openHost(root), env } });
 
 test.each([
   ['a kind node', ['/bin/sh', '/.dockerenv'], {}, 'host'],
@@ -55,8 +55,8 @@ test.each([
 
 test('a connection without endpoints and metrics URLs is remote, even without /proc', () => {
   const own = { files: openHost(root), env: {} };
-  expect(detectVisibility({ endpoints: [], metricsUrls: [] }, false, own)).toEqual({ kind: 'remote' });
-  expect(detectVisibility({ endpoints: [], metricsUrls: ['http://a/metrics'] }, false, own).kind).toBe('host');
+  expect(detectVisibility({ endpoints: [], metricsUrls: [] }, { own })).toEqual({ kind: 'remote' });
+  expect(detectVisibility({ endpoints: [], metricsUrls: ['http://a/metrics'] }, { own }).kind).toBe('host');
 });
 
 describe('a pod', () => {

@@ -114,7 +114,7 @@ function dispatch(context: CheckSetup): Promise<ExitCode> {
 }
 
 async function runFullCheck(context: CheckSetup): Promise<ExitCode> {
-  const enrich = autoDiagnose(getWaitMs(context));
+  const enrich = autoDiagnose({ waitMs: getWaitMs(context) });
   const measurement = await measureWindow(context, { extension: confirmProblems, enrich });
   return printResult(context, measurement, createReporter(context.flags));
 }

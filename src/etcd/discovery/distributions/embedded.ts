@@ -128,6 +128,6 @@ function evaluateExternal(host: HostFiles, external: unknown): DiscoveryOutcome 
   const { clientCertFile, clientKeyFile, caFile: ca } = toFlagValues(external);
   const pairs = listConfiguredPair(clientCertFile, clientKeyFile);
   const urls = toYamlList(getNested(external, 'endpoints')).flatMap((url) => toFlagValue(url) ?? []);
-  const endpoints = parseClientEndpoints(urls.join(','), ca !== undefined);
+  const endpoints = parseClientEndpoints(urls.join(','), ca === undefined ? 'http' : 'https');
   return evaluateSettings(host, {}, { endpoints, ca, pairs });
 }

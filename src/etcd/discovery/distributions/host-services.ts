@@ -52,7 +52,7 @@ function createEnvFileProbe(id: DistributionId, [path, ...others]: readonly [str
 /** Uses etcd's `ETCD_*` variables, and etcdctl's `ETCDCTL_*` variables if there are any. */
 function evaluateEnvironment(host: HostFiles, environment: Readonly<Record<string, string>>): DiscoveryOutcome {
   const ca = environment.ETCDCTL_CACERT ?? environment.ETCDCTL_CA_FILE;
-  const endpoints = parseClientEndpoints(environment.ETCDCTL_ENDPOINTS, ca !== undefined);
+  const endpoints = parseClientEndpoints(environment.ETCDCTL_ENDPOINTS, ca === undefined ? 'http' : 'https');
   return evaluateRead(host, resolveEtcdSettings(host, {}, environment), {
     endpoints: endpoints.length > 0 ? endpoints : undefined,
     ca,

@@ -125,7 +125,7 @@ function evaluateDatastore(host: HostFiles, endpoint: string, settings: Settings
     return notEtcd(`${name} uses ${kind} through kine instead of etcd`);
   }
   const pairs = listConfiguredPair(settings['datastore-certfile'], settings['datastore-keyfile']);
-  const endpoints = parseClientEndpoints(endpoint, true);
+  const endpoints = parseClientEndpoints(endpoint, 'https');
   return evaluateSettings(host, {}, { endpoints, ca: settings['datastore-cafile'], pairs });
 }
 

@@ -178,7 +178,7 @@ export function readApiServerClient(host: HostFiles, manifest: string): ApiServe
     const [ca, cert, key] = ['ca', 'cert', 'key']
       .map((role) => flags[`etcd-${role}file`])
       .map((path) => (path ? toHostPath(path) : undefined));
-    const endpoints = parseClientEndpoints(flags['etcd-servers'], (ca ?? cert) !== undefined);
+    const endpoints = parseClientEndpoints(flags['etcd-servers'], (ca ?? cert) === undefined ? 'http' : 'https');
     // Only the kubelet or a shell knows the value of a variable.
     const hasVariable = [ca, cert, key, flags['etcd-servers']].some((value) => value?.includes('$'));
     if (endpoints.length > 0 && !hasVariable) return { endpoints, ca, cert, key };
@@ -196,7 +196,7 @@ function evaluateFlags(host: HostFiles, args: readonly string[], hostPath = (pat
   if (servers.startsWith('unix:')) return notEtcd('the API server uses kine or dqlite instead of etcd');
   const path = (flag: string) => (flags[flag] === undefined ? undefined : hostPath(flags[flag]));
   const pairs = listConfiguredPair(path('etcd-certfile'), path('etcd-keyfile'));
-  const endpoints = parseClientEndpoints(servers, true);
+  const endpoints = parseClientEndpoints(servers, 'https');
   return evaluateSettings(host, {}, { endpoints, ca: path('etcd-cafile'), pairs });
 }
 

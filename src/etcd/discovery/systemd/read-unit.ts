@@ -80,7 +80,7 @@ export function readUnit(host: HostFiles, requestedName: string, withDropIns = t
   const getValues = (key: string) => settings.get(key)?.map(({ value }) => value) ?? [];
 
   const inlineSources = (settings.get('Environment') ?? []).flatMap(({ file, value }) =>
-    splitUnitValue(value, true)
+    splitUnitValue(value, { isStrict: true })
       .map(expand)
       .flatMap(parseVariable)
       .map((variables) => ({ file, variables, isEnvFile: false })),

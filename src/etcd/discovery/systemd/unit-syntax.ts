@@ -33,7 +33,10 @@ function joinContinuedLines(text: string): string[] {
  * Splits a setting into unquoted, unescaped words, and stops at the first malformed one. An unknown escape is kept as
  * it is, or counts as malformed if `isStrict` is set.
  */
-export function splitUnitValue(text: string, isStrict = false): string[] {
+export function splitUnitValue(
+  text: string,
+  { isStrict = false }: { readonly isStrict?: boolean | undefined } = {},
+): string[] {
   const rawWords = splitRawWords(text);
   const malformedIndex = isStrict ? rawWords.findIndex((word) => unknownEscape.test(word)) : -1;
   return rawWords.slice(0, malformedIndex < 0 ? undefined : malformedIndex).map(unquoteWord);

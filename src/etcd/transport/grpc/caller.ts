@@ -156,7 +156,10 @@ export function createCaller(endpoint: string, context: ClientContext): Caller {
   let rejectedAt: number | undefined;
 
   /** Like `attempt`, and records whether the member accepts the connection and the token. */
-  const trackAttempt = async <T>(isFreshToken: boolean, ...args: Parameters<typeof attempt<T>>): Promise<Timed<T>> => {
+  const trackAttempt = async <T>(
+    { isFreshToken }: { readonly isFreshToken: boolean },
+    ...args: Parameters<typeof attempt<T>>
+  ): Promise<Timed<T>> => {
     try {
       const response = await attempt(...args);
       rejectedAt = undefined;
@@ -203,7 +206,7 @@ export function createCaller(endpoint: string, context: ClientContext): Caller {
       return token;
     };
     try {
-      return await trackAttempt(false, call, timer, getToken, options);
+      return await trackAttempt({ isFreshToken: false }, call, timer, getToken, options);
     } catch (error) {
       if (loginError !== undefined && isDenied(error)) throw loginError;
       if (!needsNewToken(error)) throw error;
@@ -217,7 +220,7 @@ export function createCaller(endpoint: string, context: ClientContext): Caller {
         if (renewed === token) throw error;
         return renewed;
       };
-      return await trackAttempt(true, call, timer, getNewToken, options);
+      return await trackAttempt({ isFreshToken: true }, call, timer, getNewToken, options);
     } finally {
       timer.done();
     }

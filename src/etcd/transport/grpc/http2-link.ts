@@ -49,13 +49,13 @@ export function createHttp2Link(url: URL, tls: TlsStore, options: LinkOptions) {
 
   const backoff = createRejectionBackoff(tls, dialTimeoutMs);
 
-  const dial = (onDial?: (isDialing: boolean) => void) =>
+  const dial = (setDialing?: (isDialing: boolean) => void) =>
     openSocket(url, {
       tls: tls.current(),
       timeoutMs: dialTimeoutMs,
       protocol: 'h2',
       signal: connecting.signal,
-      onDial,
+      setDialing,
     });
 
   /** Polls a certificate that is due for renewal. Only a new connection sees it, and ours can last for months. */

@@ -153,7 +153,7 @@ function explainGroup(
     severity: isOtherDown ? 'warning' : getWorstSeverity([...support, ...consequences], 'warning'),
     ...formatHeadline(context, members, shortage),
     publicText: { title: summary, step: steps[0] },
-    effect: timedOut.length > 0 ? undefined : describeEffect(members, isLeader),
+    effect: timedOut.length > 0 ? undefined : describeEffect(members, { isLeader }),
     holdsVoters: true,
     support,
     consequences,
@@ -193,7 +193,7 @@ function shareBlame(
     confidence: 'low',
     headline: `${brief}${origin}.`,
     brief,
-    effect: cause.effect && describeEffect(view.members, false),
+    effect: cause.effect && describeEffect(view.members, { isLeader: false }),
     publicText: undefined,
     steps: [commands.etcdoc('diagnose network', 'shows which links are slow')],
   };
@@ -221,7 +221,7 @@ function formatHeadline({ view }: CauseContext, members: readonly MemberView[], 
   return { headline: `${brief}: ${summary}.`, brief };
 }
 
-function describeEffect(members: readonly MemberView[], isLeader: boolean): string {
+function describeEffect(members: readonly MemberView[], { isLeader }: { readonly isLeader: boolean }): string {
   if (members.length > 1) return 'Requests are slow and can fail.';
   return isLeader ? 'It is the leader, so every write is slow.' : 'Its clients see slow responses.';
 }

@@ -13,10 +13,12 @@ import { adviseReplacement } from '../members/join-steps.ts';
 import { type LocalEvidence, type LocalReason, listLocalErrors, toLocalHost } from './local-evidence.ts';
 
 /** The exits that etcd's log explains, or that keep happening. */
-export const listExits = (context: CauseContext): readonly LocalEvidence[] => describeExits(context, false);
+export const listExits = (context: CauseContext): readonly LocalEvidence[] =>
+  describeExits(context, { isStatusOnly: false });
 
 /** The exits of which only the supervisor's status line is known. */
-export const listFailedServices = (context: CauseContext): readonly LocalEvidence[] => describeExits(context, true);
+export const listFailedServices = (context: CauseContext): readonly LocalEvidence[] =>
+  describeExits(context, { isStatusOnly: true });
 
 /** The restarts by a failed probe, which remain of interest after the member is back. */
 export const listProbeRestarts = ({ view, moment }: CauseContext): readonly LocalEvidence[] =>
@@ -25,7 +27,10 @@ export const listProbeRestarts = ({ view, moment }: CauseContext): readonly Loca
     return member && probe ? { member, isPast: true, facts: [`it was restarted ${describeProbe(probe)}`] } : [];
   });
 
-function describeExits(context: CauseContext, isStatusOnly: boolean): readonly LocalEvidence[] {
+function describeExits(
+  context: CauseContext,
+  { isStatusOnly }: { readonly isStatusOnly: boolean },
+): readonly LocalEvidence[] {
   const { view, moment } = context;
   return (moment.sample.diagnostics?.exits ?? []).flatMap((exit) => {
     if ((exit.kind === 'service-failed') !== isStatusOnly) return [];

@@ -56,7 +56,7 @@ function describeClosedPeerUrl(context: CauseContext, member: MemberView): PeerU
     steps: [
       !isFound && onHost(member, 'ss -ltnp | grep -E "etcd|k3s"', 'use its peer port as PORT below'),
       ...(isCertain ? [] : listFirewallSteps(member, [], `if etcd listens on ${getPeerPort(member)}`)),
-      ...listMoveSteps(context, member, true),
+      ...listMoveSteps(context, member, { isRefused: true }),
     ],
   };
 }
@@ -73,7 +73,7 @@ function describeUnreachablePeerUrl(context: CauseContext, member: MemberView): 
       ...(isFiltered ? listFirewallSteps(member, [getClientPort(member), getPeerPort(member)]) : []),
       suggestPeerProbe(member, 'a timeout or "No route to host" means a firewall or a wrong address'),
       !isFound && onHost(member, 'ss -ltnp', 'shows where etcd listens for peers; compare with --listen-peer-urls'),
-      ...listMoveSteps(context, member, false).map((step) => (isFiltered ? detail(step) : step)),
+      ...listMoveSteps(context, member, { isRefused: false }).map((step) => (isFiltered ? detail(step) : step)),
     ],
   };
 }
@@ -82,7 +82,7 @@ function describeUnreachablePeerUrl(context: CauseContext, member: MemberView): 
 function listMoveSteps(
   { commands, view }: CauseContext,
   { id, label, sample }: MemberView,
-  isRefused: boolean,
+  { isRefused }: { readonly isRefused: boolean },
 ): Optional<Step>[] {
   const voter = pickLeaderOrVoter(view);
   const isMoved = isRefused || sample.peerPort?.foundAt !== undefined;

@@ -49,7 +49,7 @@ export const quotaExhausted: CauseDefinition = {
     const hasSpace = fullest === undefined ? hasNoQuota(member.readings.quotaBytes) : fullest.value < 0.75;
     const smallQuota = hasSpace || adviseOtherAlarm(context) ? undefined : explainSmallQuota(context, support);
     if (smallQuota) return smallQuota;
-    const overrideSteps = adviseOtherAlarm(context) ?? adviseWithVotersDown(context, true);
+    const overrideSteps = adviseOtherAlarm(context) ?? adviseWithVotersDown(context, { isUrgent: true });
     const advice = hasSpace ? adviseDisarm(context, overrideSteps) : adviseRescue(context, member, overrideSteps);
     const details = [support[0]?.text, ...context.view.members.flatMap(describeSize)].map(detail);
     return {
@@ -174,7 +174,7 @@ function describeForecast(context: CauseContext) {
 function adviseNearQuota(context: CauseContext, member: MemberView, isUrgent: boolean): PossibleCause['steps'] {
   const { commands, view, moment } = context;
   const reason = findFillReason(context, member);
-  const overrideSteps = adviseWithVotersDown(context, isUrgent);
+  const overrideSteps = adviseWithVotersDown(context, { isUrgent });
   const reclaim = adviseReclaim(context, member);
   const isLive = isUrgent && !overrideSteps && isFilledByKeys(member, view, moment.sample.diagnostics?.keyspace);
   if (isLive) {
@@ -228,7 +228,7 @@ export const noCompaction: CauseDefinition = {
       ],
       steps: [
         adviseCompaction(context),
-        ...(adviseWithVotersDown(context, false) ?? [context.commands.compact('compacts once')]),
+        ...(adviseWithVotersDown(context, { isUrgent: false }) ?? [context.commands.compact('compacts once')]),
       ],
     };
   },
@@ -251,7 +251,7 @@ export const fragmentation: CauseDefinition = {
       support,
       evidence: members.flatMap(describeSize),
       against: 'not live data: the size in use is far below the file size',
-      steps: adviseWithVotersDown(context, false) ?? [
+      steps: adviseWithVotersDown(context, { isUrgent: false }) ?? [
         context.commands.defrag('one member at a time; its clients wait meanwhile'),
       ],
     };
@@ -286,7 +286,10 @@ function adviseOtherAlarm({ view }: CauseContext): readonly Step[] | undefined {
 }
 
 /** Steps to free space while voters are down and a normal defragmentation is unsafe. Undefined if all are up. */
-function adviseWithVotersDown({ view, commands }: CauseContext, isUrgent: boolean): PossibleCause['steps'] | undefined {
+function adviseWithVotersDown(
+  { view, commands }: CauseContext,
+  { isUrgent }: { readonly isUrgent: boolean },
+): PossibleCause['steps'] | undefined {
   const down = listUnavailableVoters(view);
   if (down.length === 0) return undefined;
   const names = joinLabels(down);

@@ -109,7 +109,9 @@ export const memberDiffersCheck: Check = {
       const text = `its quota of ${formatBytes(value)} is smaller than that of another member`;
       return { severity: 'warning', value, unit: 'bytes', text, remedy: `${capitalize(quota.remedy)}.`, source };
     }
-    const differences = findDifferences(member, facts.members, false).filter(({ kind }) => kind !== 'version');
+    const differences = findDifferences(member, facts.members, { withLoad: false }).filter(
+      ({ kind }) => kind !== 'version',
+    );
     if (differences.length === 0) return undefined;
     const texts = differences.map(({ text }) => text);
     const text = joinFirstFew(texts, 3, '; ');

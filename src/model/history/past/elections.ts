@@ -94,7 +94,7 @@ function readLoggedElections(events: readonly LogEvent[], usesPreVote: boolean) 
         fromId: last?.id,
         toId,
         source: 'log',
-        kind: classifyElection(recent, event, usesPreVote),
+        kind: classifyElection(recent, event, { usesPreVote }),
       });
     if (last === undefined && !hasVoted) from = at;
     winners.set(term, toId);
@@ -111,7 +111,7 @@ const hasPreVote = (member: MemberSample): boolean => getMemberVersion(member)?.
 export function classifyElection(
   events: readonly LogEvent[],
   { at: end, term = 0 }: Pick<LogEvent, 'at' | 'term'>,
-  usesPreVote: boolean,
+  { usesPreVote }: { readonly usesPreVote: boolean },
 ): ElectionKind | undefined {
   const before = events.filter(({ at }) => at <= end);
   const last = before.filter(({ at }) => at >= end - timings.failoverSeconds * 1000);

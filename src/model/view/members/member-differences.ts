@@ -11,7 +11,11 @@ type Difference = {
 };
 
 /** Compares a member with the others by its flags, its version and every metric in the registry. */
-export function findDifferences(member: MemberView, members: readonly MemberView[], withLoad = true): Difference[] {
+export function findDifferences(
+  member: MemberView,
+  members: readonly MemberView[],
+  { withLoad = true }: { readonly withLoad?: boolean | undefined } = {},
+): Difference[] {
   const others = members.filter(
     (other) => other.id !== member.id && other.access !== 'down' && other.access !== 'indirect',
   );

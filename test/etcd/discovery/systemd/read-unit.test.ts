@@ -183,7 +183,7 @@ test('quoted arguments round-trip', async () => {
   const quoted = (word: string) => `"${word.replace(/[\\"]/g, '\\$&').replaceAll('\n', '\\n')}"`;
   await fc.assert(
     fc.property(fc.array(anyText), (words) => {
-      expect(splitUnitValue(words.map(quoted).join(' '), true)).toEqual(words);
+      expect(splitUnitValue(words.map(quoted).join(' '), { isStrict: true })).toEqual(words);
     }),
   );
 });
