@@ -10,21 +10,31 @@ import { formatCheckReport } from '../report/check-text.ts';
 import { errorMessage } from '../text/errors.ts';
 import { isDue } from '../util/time.ts';
 import { type DaemonConfig, getDaemonNodeName, toDaemonSettings } from './configuration.ts';
-import { createDaemon } from './daemon.ts';
-import { createDaemonLog, type DaemonLogEntry } from './log/daemon-log.ts';
+import { createDaemon, type Daemon } from './daemon.ts';
+import { createDaemonLog, type DaemonLog, type DaemonLogEntry } from './log/daemon-log.ts';
 import type { LineSink } from './log/line-queue.ts';
-import { createOutputs } from './outputs/outputs.ts';
+import { type ActiveOutputs, createOutputs } from './outputs/outputs.ts';
 import { findLocalMemberId, listLocalNames } from './peers/local-member.ts';
-import { watchMemberHosts } from './peers/member-hosts.ts';
+import { type MemberHosts, watchMemberHosts } from './peers/member-hosts.ts';
 import { createIntervalPicker } from './poll-interval.ts';
 
-export type DaemonComponents = ReturnType<typeof assembleDaemon>;
+/** The parts of a running daemon. */
+export type DaemonComponents = {
+  /** A reload replaces the configuration. */
+  readonly active: { configuration: DaemonConfig };
+  readonly daemon: Daemon;
+  readonly sessions: DaemonSessions;
+  readonly outputs: ActiveOutputs;
+  readonly memberPage: { readonly text: () => string | undefined };
+  readonly log: DaemonLog;
+  readonly memberHosts: MemberHosts;
+};
 
 /** Creates the daemon's components and wires them together. Opens no connection yet. */
 export function assembleDaemon(
   configuration: DaemonConfig,
   { sink, version }: { readonly sink: LineSink; readonly version: string },
-) {
+): DaemonComponents {
   const active = { configuration };
   const node = getDaemonNodeName();
   const log = createDaemonLog(sink, node, () => active.configuration.settings);
@@ -97,7 +107,15 @@ function createBackupGapLog(write: (text: string) => void) {
 const graceMs = 1000;
 
 /** Runs consecutive sessions on one monitor, so that a reload can replace the connection between samples. */
-function createSessions(options: Pick<SessionOptions, 'monitor' | 'onError'>) {
+type DaemonSessions = {
+  /** Takes samples until `stop`. Rejects with a UsageError when the first feed cannot be opened. */
+  readonly run: (open: OpenFeed) => Promise<void>;
+  readonly replaceWith: (open: OpenFeed) => void;
+  readonly setInterval: (seconds: number) => void;
+  readonly stop: () => void;
+};
+
+function createSessions(options: Pick<SessionOptions, 'monitor' | 'onError'>): DaemonSessions {
   let session: Session | undefined;
   let next: OpenFeed | undefined;
   let stopping = false;
@@ -108,7 +126,6 @@ function createSessions(options: Pick<SessionOptions, 'monitor' | 'onError'>) {
   };
 
   return {
-    /** Takes samples until `stop`. Rejects with a UsageError when the first feed cannot be opened. */
     run: async (open: OpenFeed) => {
       next = open;
       while (next !== undefined && !stopping) {

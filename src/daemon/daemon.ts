@@ -9,6 +9,7 @@ import { createMonitor, type Monitor, type MonitorOptions } from '../model/monit
 import { getAccess, isOutOfReach, isStatusDenied, isUnstarted, seesLeader } from '../model/sample/access.ts';
 import type { ClusterSample, ErrorKind } from '../model/sample/sample.ts';
 import type { Alert } from '../model/view/finding.ts';
+import type { ClusterView } from '../model/view/view.ts';
 import { incrementCount } from '../util/collections.ts';
 import { formatDuration } from '../util/format.ts';
 import type { LineQueue } from './log/line-queue.ts';
@@ -38,7 +39,21 @@ export type DaemonOptions = {
 const historySeconds = 3600;
 
 /** Turns samples into notifications, and maintains the daemon's state and counters. Performs no I/O. */
-export function createDaemon(options: DaemonOptions) {
+export type Daemon = {
+  readonly state: DaemonState;
+  readonly counters: DaemonCounters;
+  readonly addSample: (sample: ClusterSample) => ClusterView;
+  /** Raises an alert if samples have stopped. Call it on a timer, with the time by which that timer was late. */
+  readonly checkStalled: (delayMs: number) => void;
+  /** Applies new settings and preserves samples and alerts. Calls must not overlap. */
+  readonly reconfigure: (next: DaemonSettings) => Promise<void>;
+  /** Call this before the first sample. The URL is known only once the listener has its port. */
+  readonly setOwnRunbookUrl: (url: string) => void;
+  /** Call this when the connection changes, because it could lead to another cluster. */
+  readonly resetLocalId: () => void;
+};
+
+export function createDaemon(options: DaemonOptions): Daemon {
   let { settings } = options;
   const { clock } = options;
   const counters = createCounters(options);
@@ -114,7 +129,7 @@ export function createDaemon(options: DaemonOptions) {
   }
 
   return {
-    state: state as DaemonState,
+    state,
     counters,
     addSample(sample: ClusterSample) {
       state.sample = sample;
@@ -136,14 +151,12 @@ export function createDaemon(options: DaemonOptions) {
       report(updates, [...collectQuiet(view), ...(dueHeartbeat ? [dueHeartbeat] : [])]);
       return view;
     },
-    /** Raises an alert if samples have stopped. Call it on a timer, with the time by which that timer was late. */
     checkStalled(delayMs: number) {
       starvedMs += delayMs;
       if (secondsSinceSample() - starvedMs / 1000 <= state.staleSeconds) return;
       const { at, mono } = clock();
       report(notifier.raiseSelfAlert(createStaleAlert(at, secondsSinceSample(), state.staleSeconds), at, mono));
     },
-    /** Applies new settings and preserves samples and alerts. Calls must not overlap. */
     async reconfigure(next: DaemonSettings) {
       const needsNewMonitor = JSON.stringify(toMonitorOptions(next)) !== JSON.stringify(toMonitorOptions(settings));
       settings = next;
@@ -155,11 +168,9 @@ export function createDaemon(options: DaemonOptions) {
       for (const _ of copyHistory(monitor, rebuilt)) await yieldToEventLoop();
       monitor = rebuilt;
     },
-    /** Call this before the first sample. The URL is known only once the listener has its port. */
     setOwnRunbookUrl(url: string) {
       ownRunbookPage = { url, source: 'daemon' };
     },
-    /** Call this when the connection changes, because it could lead to another cluster. */
     resetLocalId() {
       state.localId = undefined;
       clusterName = undefined;
@@ -198,7 +209,16 @@ function* copyHistory(old: Monitor, next: ReturnType<typeof createMonitor>): Gen
   }
 }
 
-function createCounters(sources: Pick<DaemonOptions, 'lines' | 'getOutputCounts'>) {
+/** The totals that `/metrics` exports. */
+type DaemonCounters = {
+  readonly totals: DaemonTotals;
+  readonly countSample: (sample: ClusterSample, localId: string | undefined) => void;
+  readonly countAlerts: (notifications: readonly AlertNotification[]) => void;
+  readonly countLoopError: () => void;
+  readonly countReload: (result: 'ok' | 'failed') => void;
+};
+
+function createCounters(sources: Pick<DaemonOptions, 'lines' | 'getOutputCounts'>): DaemonCounters {
   const totals = {
     samples: 0,
     loopErrors: 0,

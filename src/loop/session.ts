@@ -20,9 +20,21 @@ export type SessionOptions = {
 const retryMs = 1000;
 
 /** Runs the loop: each sample of the feed goes into the monitor, and then the listeners are called. */
-export type Session = ReturnType<typeof createSession>;
+export type Session = {
+  /** Opens the feed and takes samples until the feed ends or `stop` is called. To be called once. */
+  readonly run: () => Promise<void>;
+  readonly stop: () => void;
+  /** The next sample waits for the promise that a listener returns. */
+  readonly subscribe: (listener: () => void | Promise<void>) => () => void;
+  /** Adds a mark to the next sample. */
+  readonly mark: (mark: Mark) => void;
+  /** Calls `command` with the feed, now or as soon as it is open. */
+  readonly control: (command: (feed: Feed) => void) => void;
+  /** The step that has failed since the last sample arrived, if any. */
+  readonly problem: () => string | undefined;
+};
 
-export function createSession({ monitor, open, getRecorder, onError }: SessionOptions) {
+export function createSession({ monitor, open, getRecorder, onError }: SessionOptions): Session {
   const listeners = new Set<() => void | Promise<void>>();
   const stopping = new AbortController();
   let feed: Feed | undefined;
@@ -60,7 +72,6 @@ export function createSession({ monitor, open, getRecorder, onError }: SessionOp
   }
 
   return {
-    /** Opens the feed and takes samples until the feed ends or `stop` is called. To be called once. */
     run: async () => {
       const opened = await open();
       feed = opened;
@@ -76,19 +87,15 @@ export function createSession({ monitor, open, getRecorder, onError }: SessionOp
       stopping.abort();
       feed?.close();
     },
-    /** The next sample waits for the promise that a listener returns. */
     subscribe: (listener: () => void | Promise<void>) => {
       listeners.add(listener);
       return () => void listeners.delete(listener);
     },
-    /** Adds a mark to the next sample. */
     mark: (mark: Mark) => void marks.push(mark),
-    /** Calls `command` with the feed, now or as soon as it is open. */
     control: (command: (feed: Feed) => void) => {
       if (feed) command(feed);
       else queued.push(command);
     },
-    /** The step that has failed since the last sample arrived, if any. */
     problem: () => problem,
   };
 }

@@ -21,13 +21,50 @@ import type {
 } from '../../model/sample/sample.ts';
 import { shorten } from '../../util/shorten.ts';
 
-export type KnownCluster = ReturnType<typeof createKnownCluster>;
+/** Tracks the cluster's ID, members and endpoints. Members are identified by ID, never by URL. */
+export type KnownCluster = {
+  readonly clusterId: () => string | undefined;
+  readonly members: () => ListedMember[];
+  /** The members that are not polled without `expand`. They still count for quorum. */
+  readonly listUnpolled: () => UnpolledMember[];
+  readonly addresses: (member: ListedMember) => string[];
+  /** The other member that has responded at a routable URL that only this member advertises. */
+  readonly findResponder: (member: ListedMember) => string | undefined;
+  readonly hasResponse: () => boolean;
+  /** Whether a real member list is known. A learner's stands in for it until then, and has no voters. */
+  readonly hasVoters: () => boolean;
+  readonly hasMemberList: (id: string) => boolean;
+  readonly recordMemberList: (from: string, list: readonly ListedMember[]) => void;
+  /** Selects the cluster of the configured peers, although the local member is not in it. */
+  readonly recordFallback: (id: string) => void;
+  readonly isFallback: () => boolean;
+  readonly recordResponse: (endpoint: string, from: Responder, revision?: bigint) => void;
+  readonly recordFailure: (endpoint: string, error: unknown) => void;
+  readonly listSameIdEndpoints: () => readonly string[];
+  readonly recordComparison: (endpoint: string, other: OtherCluster | undefined) => void;
+  /**
+   * Selects the likeliest cluster among the configured endpoints, regardless of their order. After that, only a
+   * clearly better candidate replaces it.
+   */
+  readonly selectCluster: () => void;
+  readonly hasMultipleClusters: () => boolean;
+  /** Whether a configured endpoint has neither responded nor failed yet, and is in no member list. */
+  readonly hasPendingEndpoint: () => boolean;
+  /** The configured endpoints whose member is unknown or in another cluster. */
+  readonly listUnidentified: () => string[];
+  /** The configured endpoints that belong to no member of this cluster, each with the reason. */
+  readonly listUnassigned: () => EndpointSample[];
+  readonly problem: () => string | undefined;
+  /**
+   * Whether all members are unreachable and another cluster responds in their place. An empty cluster must have
+   * replaced every member, because one wiped member says nothing about the others.
+   */
+  readonly isReplaced: (polled: readonly MemberSample[]) => boolean;
+  readonly reset: () => void;
+};
 
-/**
- * Tracks the cluster's ID, members and endpoints. Members are identified by ID, never by URL. Without `expand`, only
- * the members at the configured endpoints are polled.
- */
-export function createKnownCluster(configured: readonly string[], expand: boolean) {
+/** Without `expand`, only the members at the configured endpoints are polled. */
+export function createKnownCluster(configured: readonly string[], expand: boolean): KnownCluster {
   /** The last member that responded at each endpoint. */
   const responders = new Map<string, Responder>();
   const failures = new Map<string, EndpointSample>();
@@ -85,7 +122,6 @@ export function createKnownCluster(configured: readonly string[], expand: boolea
   return {
     clusterId: () => clusterId,
     members: () => members().filter(isPolled),
-    /** The members that are not polled without `expand`. They still count for quorum. */
     listUnpolled: (): UnpolledMember[] =>
       members().flatMap((member) =>
         isPolled(member) ? [] : { id: member.id, name: member.name, learner: member.learner },
@@ -99,7 +135,6 @@ export function createKnownCluster(configured: readonly string[], expand: boolea
         ids: ids(),
       });
     },
-    /** The other member that has responded at a routable URL that only this member advertises. */
     findResponder: (member: ListedMember): string | undefined => {
       const own = member.clientUrls.filter(
         (url) =>
@@ -109,13 +144,11 @@ export function createKnownCluster(configured: readonly string[], expand: boolea
       return own.map(findOwner).find((id) => id !== member.id && id !== undefined);
     },
     hasResponse: () => responders.size > 0,
-    /** Whether a real member list is known. A learner's stands in for it until then, and has no voters. */
     hasVoters: () => (clusterId === undefined ? [...lists.keys()] : [clusterId]).some(countVoters),
     hasMemberList: (id: string) => lists.has(id),
     recordMemberList: (from: string, list: readonly ListedMember[]) => {
       lists.set(from, list);
     },
-    /** Selects the cluster of the configured peers, although the local member is not in it. */
     recordFallback: (id: string) => {
       clusterId ??= id;
       isFallback = true;
@@ -137,10 +170,6 @@ export function createKnownCluster(configured: readonly string[], expand: boolea
     recordComparison: (endpoint: string, other: OtherCluster | undefined) => {
       comparisons.set(toEndpointKey(endpoint), other);
     },
-    /**
-     * Selects the likeliest cluster among the configured endpoints, regardless of their order. After that, only a
-     * clearly better candidate replaces it.
-     */
     selectCluster: () => {
       const isBetter = clusterId === undefined ? isLikelier : shouldSwitchCluster;
       for (const id of new Set(configured.map(getClusterId)))
@@ -148,7 +177,6 @@ export function createKnownCluster(configured: readonly string[], expand: boolea
           clusterId = id;
     },
     hasMultipleClusters: () => new Set(configured.flatMap((endpoint) => getClusterId(endpoint) ?? [])).size > 1,
-    /** Whether a configured endpoint has neither responded nor failed yet, and is in no member list. */
     hasPendingEndpoint: () => {
       const allMembers = [...lists.values()].flat();
       const isPending = (key: string) => !responders.has(key) && !failures.has(key);
@@ -156,14 +184,12 @@ export function createKnownCluster(configured: readonly string[], expand: boolea
         .map(toEndpointKey)
         .some((key) => isPending(key) && !allMembers.some((member) => advertises(member, key)));
     },
-    /** The configured endpoints whose member is unknown or in another cluster. */
     listUnidentified: () => {
       const uncompared = listSameIdEndpoints().filter((endpoint) => !isCompared(endpoint));
       return configured.filter(
         (one) => isOtherCluster(one) || findOwner(one) === undefined || uncompared.includes(one),
       );
     },
-    /** The configured endpoints that belong to no member of this cluster, each with the reason. */
     listUnassigned: () =>
       configured
         .filter((endpoint) => !isSpareProxy(endpoint))
@@ -186,10 +212,6 @@ export function createKnownCluster(configured: readonly string[], expand: boolea
       listed().length > maxPolledMembers
         ? `the member list has ${listed().length} members: only the first ${maxPolledMembers} are monitored`
         : undefined,
-    /**
-     * Whether all members are unreachable and another cluster responds in their place. An empty cluster must have
-     * replaced every member, because one wiped member says nothing about the others.
-     */
     isReplaced: (polled: readonly MemberSample[]) => {
       const replaced = polled.filter(({ statusError }) => statusError?.kind === 'cluster-mismatch');
       const isEmpty = ({ endpoint }: MemberSample) =>

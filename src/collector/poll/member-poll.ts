@@ -25,7 +25,12 @@ type PollRequest = {
 
 type StatusResult = { status: StatusSample } | { statusError: SampleError };
 
-export type MemberPoll = ReturnType<typeof createMemberPoll>;
+/** Polls one member, and remembers which endpoint works. */
+export type MemberPoll = {
+  /** Undefined while the member is unreachable. */
+  readonly activeEndpoint: () => string | undefined;
+  readonly poll: (request: PollRequest) => Promise<MemberSample>;
+};
 
 type MemberPollContext = {
   readonly client: (endpoint: string) => EtcdClient;
@@ -39,8 +44,7 @@ type MemberPollContext = {
   readonly recordResponse: (endpoint: string, from: Responder, revision?: bigint) => void;
 };
 
-/** Polls one member, and remembers which endpoint works. */
-export function createMemberPoll(context: MemberPollContext) {
+export function createMemberPoll(context: MemberPollContext): MemberPoll {
   const { client, scraper, metricsUrls, peerDaemons, recordResponse } = context;
   const daemon = peerDaemons && createPeerMetrics(peerDaemons.pages);
   const source = scraper && createMetricsSource(scraper, daemon, context.metricsPauseMs);
@@ -110,7 +114,6 @@ export function createMemberPoll(context: MemberPollContext) {
   };
 
   return {
-    /** Undefined while the member is unreachable. */
     activeEndpoint: () => activeEndpoint,
     poll: async (request: PollRequest): Promise<MemberSample> => {
       const { member, clusterId, addresses, deadlineAt } = request;

@@ -5,12 +5,28 @@ import { findPageMemberId } from '../../model/sample/metric-set.ts';
 import type { EndpointSample, MemberSample, SampleError } from '../../model/sample/sample.ts';
 import { getRemainingMs } from '../../system/deadline.ts';
 
-export type MetricsUrls = ReturnType<typeof createMetricsUrls>;
+/** Maps configured metrics URLs to members by the ID on each page, so the order of the URLs does not matter. */
+export type MetricsUrls = {
+  /** Scrapes unidentified URLs. A failed one is retried after `retryMs`, or at once with `retryNow`. */
+  readonly identify: (deadlineAt: number, options?: { readonly retryNow?: boolean }) => Promise<void>;
+  /** Waits for the last call of `identify`, which ends by its deadline. */
+  readonly waitForIdentification: () => Promise<unknown> | undefined;
+  readonly listIdentified: () => { url: string; id: string }[];
+  /** The URLs that could not be identified. */
+  readonly listFailed: () => EndpointSample[];
+  /** Returns a notice for each URL that none of these members uses. */
+  readonly describeUnused: (members: readonly MemberSample[]) => string[];
+  /** Lists a member's URLs, including pages on its hosts that have no member ID. */
+  readonly listForMember: (id: string, hosts: ReadonlySet<string>) => string[];
+  /** Guesses that a host serves its metrics like the first configured page, as Talos 1.14 does on port 2383. */
+  readonly listLikeFirst: (endpoint: string) => string[];
+  /** Lists the URLs on these hosts that have never been read, but could work later. */
+  readonly listUnread: (hosts: ReadonlySet<string>) => string[];
+};
 
 const retryMs = 30_000;
 
-/** Maps configured metrics URLs to members by the ID on each page, so the order of the URLs does not matter. */
-export function createMetricsUrls(urls: readonly string[], scraper: Scraper) {
+export function createMetricsUrls(urls: readonly string[], scraper: Scraper): MetricsUrls {
   const owners = new Map<string, string | undefined>();
   const triedAt = new Map<string, number>();
   const errors = new Map<string, SampleError>();
@@ -29,32 +45,26 @@ export function createMetricsUrls(urls: readonly string[], scraper: Scraper) {
   };
   const isOnHosts = (url: string, hosts: ReadonlySet<string>) => hosts.has(new URL(url).hostname);
   return {
-    /** Scrapes unidentified URLs. A failed one is retried after `retryMs`, or at once with `retryNow`. */
-    identify: async (deadlineAt: number, { retryNow = false }: { readonly retryNow?: boolean | undefined } = {}) => {
+    identify: async (deadlineAt: number, { retryNow = false } = {}) => {
       const isDue = (url: string) => performance.now() - (triedAt.get(url) ?? Number.NEGATIVE_INFINITY) > retryMs;
       const due = urls.filter((url) => !owners.has(url) && (retryNow || isDue(url)));
       identifying = Promise.all(due.map((url) => identify(url, deadlineAt)));
       await identifying;
     },
-    /** Waits for the last call of `identify`, which ends by its deadline. */
     waitForIdentification: () => identifying,
     listIdentified: () => [...owners].flatMap(([url, id]) => (id === undefined ? [] : [{ url, id }])),
-    /** The URLs that could not be identified. */
     listFailed: (): EndpointSample[] => [...errors].map(([endpoint, error]) => ({ endpoint, error })),
-    /** Returns a notice for each URL that none of these members uses. */
     describeUnused: (members: readonly MemberSample[]) =>
       urls.flatMap((url) => {
         if (members.some((member) => isAccountedFor(member, url))) return [];
         const reason = errors.get(url)?.text ?? explainUnused(owners.get(url), members);
         return reason === undefined ? [] : [`metrics URL ${url} is not used: ${reason}`];
       }),
-    /** Lists a member's URLs, including pages on its hosts that have no member ID. */
     listForMember: (id: string, hosts: ReadonlySet<string>) =>
       urls.filter((url) => {
         const owner = owners.get(url);
         return owner === undefined ? owners.has(url) && isOnHosts(url, hosts) : owner === id;
       }),
-    /** Guesses that a host serves its metrics like the first configured page, as Talos 1.14 does on port 2383. */
     listLikeFirst: (endpoint: string) => {
       const first = urls.find((url) => owners.get(url) !== undefined);
       if (first === undefined) return [];
@@ -62,7 +72,6 @@ export function createMetricsUrls(urls: readonly string[], scraper: Scraper) {
       url.hostname = new URL(endpoint).hostname;
       return urls.includes(url.href) ? [] : [url.href];
     },
-    /** Lists the URLs on these hosts that have never been read, but could work later. */
     listUnread: (hosts: ReadonlySet<string>) => urls.filter((url) => !owners.has(url) && isOnHosts(url, hosts)),
   };
 }

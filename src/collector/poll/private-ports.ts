@@ -6,17 +6,25 @@ import type { MemberSample, SampleError } from '../../model/sample/sample.ts';
 import { waitAtMost } from '../../system/deadline.ts';
 import type { KnownCluster } from './known-cluster.ts';
 
-export type PrivatePorts = ReturnType<typeof createPrivatePorts>;
+/** Decides which members serve clients only on their own host, by design. */
+export type PrivatePorts = {
+  /** The local member responds on loopback, so no poll shows whether it listens elsewhere too. */
+  readonly testLocalMember: (client: (endpoint: string) => EtcdClient) => Promise<void>;
+  readonly recordPoll: (member: MemberSample) => void;
+  readonly isPrivate: (member: ListedMember) => boolean;
+  /** An error at an address on which the local member never listens would mislead. */
+  readonly listAddresses: (member: ListedMember) => readonly string[];
+};
 
 const timeoutMs = 1000;
 /** The member's own host responds at once. */
 const waitMs = 200;
 
 /**
- * Decides which members serve clients only on their own host, by design. With k0s, each one that advertises loopback
- * does. Elsewhere all must advertise it, and one that listens on another address shows that its URL is a mistake.
+ * With k0s, each member that advertises loopback has a private port. Elsewhere all must advertise it, and one that
+ * listens on another address shows that its URL is a mistake.
  */
-export function createPrivatePorts(cluster: KnownCluster, isByDistribution: boolean) {
+export function createPrivatePorts(cluster: KnownCluster, isByDistribution: boolean): PrivatePorts {
   /** The members that accept clients at a routable address, and the tests for that. The keys include the URLs. */
   const open = new Set<string>();
   const tests = new Map<string, Promise<void>>();
@@ -39,7 +47,6 @@ export function createPrivatePorts(cluster: KnownCluster, isByDistribution: bool
   }
 
   return {
-    /** The local member responds on loopback, so no poll shows whether it listens elsewhere too. */
     testLocalMember: async (client: (endpoint: string) => EtcdClient): Promise<void> => {
       const members = cluster.members();
       if (isByDistribution || members.length < 2 || !areAllOnLoopback(members)) return;
@@ -52,7 +59,6 @@ export function createPrivatePorts(cluster: KnownCluster, isByDistribution: bool
       if (isAccepted && advertisesLoopback(member) && !isLoopbackUrl(member.endpoint)) open.add(toKey(member));
     },
     isPrivate: (member: ListedMember): boolean => servesOnlyLoopback(member) && !isLocal(member),
-    /** An error at an address on which the local member never listens would mislead. */
     listAddresses: (member: ListedMember): readonly string[] =>
       cluster.addresses(member).filter((url) => isLoopbackUrl(url) || !isLocal(member) || !servesOnlyLoopback(member)),
   };

@@ -18,17 +18,25 @@ const defaultCommandTimeoutMs = 5000;
 /** A poll waits this much longer for a member that is down, so more would leave gaps in the history. */
 const maxExtraMs = 5000;
 
-export type MemberWatch = ReturnType<typeof watchMembers>;
-
 /** Samples the cluster once a second, for actions and load tests that must watch their own effect. */
-export function watchMembers(connection: Connection, { windowSeconds, levelOverrides, signal, enrich }: WatchOptions) {
+export type MemberWatch = {
+  /** Waits for the next sample. Returns undefined once the signal has aborted. */
+  readonly next: () => Promise<ClusterView | undefined>;
+  readonly sampleNow: () => Promise<ClusterView | undefined>;
+  readonly setWindow: (seconds: number) => void;
+  readonly close: () => void;
+};
+
+export function watchMembers(
+  connection: Connection,
+  { windowSeconds, levelOverrides, signal, enrich }: WatchOptions,
+): MemberWatch {
   const extraMs = Math.min(maxExtraMs, connection.commandTimeoutMs - defaultCommandTimeoutMs);
   const minDeadlineMs = defaultMinDeadlineMs + Math.max(getExtraDialMs(connection), extraMs);
   const poller = createPoller(connection, { intervalSeconds: 1, minDeadlineMs, tunnelWaitMs: minDeadlineMs });
   const monitor = createMonitor({ windowSeconds, thresholds: { metrics: levelOverrides } });
   const samples = poller[Symbol.asyncIterator]();
   signal.addEventListener('abort', poller.close, { once: true });
-  /** Waits for the next sample. Returns undefined once the signal has aborted. */
   const next = async (): Promise<ClusterView | undefined> => {
     const { done, value } = await samples.next();
     return done === true ? undefined : monitor.push(enrich?.(value) ?? value);

@@ -6,7 +6,17 @@ import { findFileSystem } from '../../system/guarded-fs/file-systems.ts';
 import { tryOr } from '../../system/try-or.ts';
 
 /** A bounded queue in front of a stream that can stall. `write` never blocks. */
-export type LineQueue = ReturnType<typeof createLineQueue>;
+export type LineQueue = {
+  /** `line` includes its line break. Repeats are dropped first when the queue is full. */
+  readonly write: (line: string, isRepeat?: boolean) => void;
+  readonly dropped: () => number;
+  /** How long the stream has been blocked by a stuck reader or a full disk, or 0. */
+  readonly stuckSeconds: () => number;
+  /** Call this when the stream closes. Discards all queued and future lines. */
+  readonly end: () => void;
+  /** Resolves when every line is written, at the latest after `deadlineMs`. */
+  readonly flush: (deadlineMs: number) => Promise<void>;
+};
 
 export type LineSink = {
   readonly write: (text: string) => boolean;
@@ -21,7 +31,7 @@ export function createLineQueue(
   formatGap: (count: number) => string,
   maxLines = 1000,
   now = () => performance.now(),
-) {
+): LineQueue {
   let queue: QueuedLine[] = [];
   let isBlocked = false;
   let stuckSince: number | undefined;
@@ -57,7 +67,6 @@ export function createLineQueue(
   }
 
   return {
-    /** `line` includes its line break. Repeats are dropped first when the queue is full. */
     write(line: string, isRepeat: boolean = false) {
       if (ended) return;
       if (!isBlocked) return send(line);
@@ -68,16 +77,13 @@ export function createLineQueue(
       dropped += 1;
     },
     dropped: () => dropped,
-    /** How long the stream has been blocked by a stuck reader or a full disk, or 0. */
     stuckSeconds: () => (stuckSince === undefined ? 0 : (now() - stuckSince) / 1000),
-    /** Call this when the stream closes. Discards all queued and future lines. */
     end() {
       ended = true;
       stuckSince ??= now();
       queue = [];
       drainQueue();
     },
-    /** Resolves when every line is written, at the latest after `deadlineMs`. */
     async flush(deadlineMs: number) {
       if (ended || (!isBlocked && queue.length === 0)) return;
       await waitAtMost(new Promise<void>((resolve) => flushWaiters.push(resolve)), deadlineMs);

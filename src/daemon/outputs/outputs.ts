@@ -46,7 +46,16 @@ export function openOutputs(config: OutputsConfig, context: OutputContext): read
 const retireMs = 5000;
 
 /** Manages the active outputs. Their counters survive a reload. */
-export function createOutputs(version: string) {
+export type ActiveOutputs = {
+  /** Replaces the outputs. If one cannot be opened, throws a UsageError and keeps the old ones. */
+  readonly open: (config: OutputsConfig, daemonState: DaemonState) => void;
+  readonly enqueue: (notifications: readonly AlertNotification[]) => void;
+  readonly getCounts: () => ReadonlyMap<string, DeliveryCounts>;
+  readonly takeNewProblems: () => string[];
+  readonly close: (deadlineMs: number) => Promise<void>;
+};
+
+export function createOutputs(version: string): ActiveOutputs {
   let outputs: readonly AlertOutput[] = [];
   /** Both maps are keyed by output id. */
   const retiredCounts = new Map<string, DeliveryCounts>();
@@ -63,7 +72,6 @@ export function createOutputs(version: string) {
   }
 
   return {
-    /** Replaces the outputs. If one cannot be opened, throws a UsageError and keeps the old ones. */
     open(config: OutputsConfig, daemonState: DaemonState): void {
       const context = { node: daemonState.node, version, getState: () => daemonState, environment: process.env };
       const opened = openOutputs(config, context);

@@ -8,11 +8,19 @@ type ResolveAddresses = (name: string) => Promise<readonly string[]>;
 
 const refreshSeconds = 30;
 
+/** Tracks the addresses of the members' hosts. */
+export type MemberHosts = {
+  /** Resolves the names if they have changed or are due. The caller need not wait. */
+  readonly update: (sample: ClusterSample, peersName: string | undefined) => Promise<void>;
+  readonly has: (address: string) => boolean;
+  readonly problem: () => string | undefined;
+};
+
 /**
- * Tracks the addresses of the members' hosts. They come from the member list or, without one, from the name of
- * `--peers`. A name keeps its last addresses while DNS fails, because cluster DNS depends on etcd.
+ * The addresses come from the member list or, without one, from the name of `--peers`. A name keeps its last addresses
+ * while DNS fails, because cluster DNS depends on etcd.
  */
-export function watchMemberHosts(resolveAddresses: ResolveAddresses = lookUpAddresses) {
+export function watchMemberHosts(resolveAddresses: ResolveAddresses = lookUpAddresses): MemberHosts {
   let addressesByName = new Map<string, readonly string[]>();
   let refreshedMono: number | undefined;
   let isResolving = false;
@@ -30,7 +38,6 @@ export function watchMemberHosts(resolveAddresses: ResolveAddresses = lookUpAddr
   }
 
   return {
-    /** Resolves the names if they have changed or are due. The caller need not wait. */
     async update(sample: ClusterSample, peersName: string | undefined): Promise<void> {
       const names = listHostNames(sample, peersName);
       const hasChanged = names.length !== addressesByName.size || names.some((name) => !addressesByName.has(name));

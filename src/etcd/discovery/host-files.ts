@@ -10,10 +10,29 @@ export type HostReadFailure =
 export type FileRead = { readonly state: 'text'; readonly text: string } | HostReadFailure;
 
 /** Reads the host's file system. Takes paths as the host sees them, wherever its root is mounted. */
-export type HostFiles = ReturnType<typeof openHost>;
+export type HostFiles = {
+  readonly root: string;
+  /** Maps a host path to one that this process can open. Symlinks are resolved within the host. */
+  readonly path: (hostPath: string) => string;
+  /** Reads a regular file of at most 1 MiB, in any encoding and with any line endings. */
+  readonly read: (hostPath: string) => FileRead;
+  /** Like `read`, but returns undefined on failure. */
+  readonly text: (hostPath: string) => string | undefined;
+  /** Checks read permission without opening the file, as private keys require. */
+  readonly checkAccess: (hostPath: string) => 'absent' | 'denied' | 'readable';
+  /** Returns an empty list if the directory is absent or unreadable. */
+  readonly list: (hostPath: string) => readonly string[];
+  readonly stat: (hostPath: string) => HostFileStat | undefined;
+  /** Whether a directory has an entry of this name, which can be a dangling symlink. */
+  readonly hasEntry: (directory: string, name: string) => boolean;
+  /** Returns the target of a symlink, or undefined if the path is not a readable symlink. */
+  readonly readLink: (hostPath: string) => string | undefined;
+};
+
+type HostFileStat = Pick<Stats, 'uid' | 'mode'> & Partial<Pick<Stats, 'gid' | 'size' | 'mtimeMs' | 'ctimeMs'>>;
 
 /** `root` is where the host's `/` is mounted. Outside `/proc` and `/sys`, use it inside `runDeferredReads`. */
-export function openHost(root = '/') {
+export function openHost(root = '/'): HostFiles {
   const path = (hostPath: string) => (root === '/' ? hostPath : resolveInRoot(root, hostPath));
   const readText = (hostPath: string): FileRead => {
     const file = path(hostPath);
@@ -28,16 +47,12 @@ export function openHost(root = '/') {
   };
   return {
     root,
-    /** Maps a host path to one that this process can open. Symlinks are resolved within the host. */
     path,
-    /** Reads a regular file of at most 1 MiB, in any encoding and with any line endings. */
     read: readText,
-    /** Like `read`, but returns undefined on failure. */
     text: (hostPath: string): string | undefined => {
       const read = readText(hostPath);
       return read.state === 'text' ? read.text : undefined;
     },
-    /** Checks read permission without opening the file, as private keys require. */
     checkAccess: (hostPath: string) => {
       try {
         const file = path(hostPath);
@@ -48,19 +63,13 @@ export function openHost(root = '/') {
         return toReadFailure(error).state === 'denied' ? 'denied' : 'absent';
       }
     },
-    /** Returns an empty list if the directory is absent or unreadable. */
     list: (hostPath: string) => {
       const [reads, directory] = [pickReads(hostPath), path(hostPath)];
       return orUndefined(() => reads.stat(directory) && reads.list(directory)) ?? [];
     },
-    stat: (
-      hostPath: string,
-    ): (Pick<Stats, 'uid' | 'mode'> & Partial<Pick<Stats, 'gid' | 'size' | 'mtimeMs' | 'ctimeMs'>>) | undefined =>
-      orUndefined(() => pickReads(hostPath).stat(path(hostPath))),
-    /** Whether a directory has an entry of this name, which can be a dangling symlink. */
+    stat: (hostPath: string) => orUndefined(() => pickReads(hostPath).stat(path(hostPath))),
     hasEntry: (directory: string, name: string): boolean =>
       orUndefined(() => pickReads(directory).lstat(`${path(directory)}/${name}`)) !== undefined,
-    /** Returns the target of a symlink, or undefined if the path is not a readable symlink. */
     readLink: (hostPath: string) => orUndefined(() => pickReads(hostPath).readLink(join(root, hostPath))),
   };
 }

@@ -4,7 +4,17 @@ import { forEachField, readNumberField, readUint64Field } from './protobuf-field
 import { createRecordParser, type RecordCheck, type WalRecord, walChunkBytes } from './record-parser.ts';
 
 /** An open WAL file, which etcd can still be appending to. */
-export type WalFile = ReturnType<typeof openWalFile>;
+export type WalFile = {
+  /** Returns undefined if there is no complete record yet. */
+  readonly next: (check?: RecordCheck) => WalRecord | undefined;
+  readonly getOffset: () => number;
+  readonly seek: (to: number) => void;
+  readonly isPartial: () => boolean;
+  readonly getSize: () => number;
+  /** Returns the offset of the first record that starts after `offset`. It reads all of the preallocated space. */
+  readonly findRecordAfter: (offset: number) => number | undefined;
+  readonly close: () => void;
+};
 
 /** Returns the file names in order. Each is `<sequence>-<first index>.wal`, with 16 hex digits per number. */
 export const listWalFiles = (directory: string): string[] => readdirSync(directory).filter(isWalFile).toSorted();
@@ -14,7 +24,7 @@ export const isWalFile = (name: string): boolean => /^[0-9a-f]{16}-[0-9a-f]{16}\
 export const parseFirstIndex = (name: string): number => Number.parseInt(name.slice(17, 33), 16);
 
 /** Opens a WAL file for blocking reads, which only offline commands can afford. */
-export function openWalFile(path: string) {
+export function openWalFile(path: string): WalFile {
   const { fd } = openRegularFile(path);
   const parser = createRecordParser();
 
@@ -27,7 +37,6 @@ export function openWalFile(path: string) {
   };
 
   return {
-    /** Returns undefined if there is no complete record yet. */
     next: (check: RecordCheck = 'verified'): WalRecord | undefined => {
       let record = parser.next(check);
       // The first read can reveal the length of a record that needs a larger buffer.
@@ -41,7 +50,6 @@ export function openWalFile(path: string) {
     seek: parser.seek,
     isPartial: parser.isPartial,
     getSize: (): number => fstatSync(fd).size,
-    /** Returns the offset of the first record that starts after `offset`. It reads all of the preallocated space. */
     findRecordAfter: (offset: number): number | undefined => findRecordStart(fd, offset),
     close: () => {
       parser.erase();

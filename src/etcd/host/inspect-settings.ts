@@ -16,10 +16,13 @@ import { findUnusualStart } from '../discovery/unusual-start.ts';
 import { inspectForcedStart } from './forced-start.ts';
 import { readProcessStart } from './process-stats.ts';
 
-export type SettingsInspector = ReturnType<typeof createSettingsInspector>;
-
 /** Inspects the settings of one run of a local member, and compares its process with its files. */
-export function createSettingsInspector(hostRoot: string | undefined) {
+export type SettingsInspector = (
+  query: NextStartQuery,
+  member: MemberSample | undefined,
+) => Promise<NextStartSample | undefined>;
+
+export function createSettingsInspector(hostRoot: string | undefined): SettingsInspector {
   const host = openHost(hostRoot);
   const requests: DeferredRequests = new Map();
   let start: Pick<NextStartSample, 'unusual'> | undefined;

@@ -1,11 +1,11 @@
 import type { FamilyDeclarations } from '../../model/metrics/families.ts';
-import type { PageShape } from '../../model/sample/metric-set.ts';
+import type { MetricSet, PageShape } from '../../model/sample/metric-set.ts';
 import { releasePage } from '../transport/page-buffers.ts';
-import { createHttpPageReader, type HttpPageOptions } from '../transport/page-reader.ts';
+import { createHttpPageReader, type FetchedPage, type HttpPageOptions } from '../transport/page-reader.ts';
 import { parseMetrics } from './parse-metrics.ts';
 
-/** Reads metrics pages over connections that stay open between reads. */
-export type Scraper = Pick<ReturnType<typeof createScraper>, 'scrape' | 'drop'>;
+/** The calls that a poll needs. */
+export type Scraper = Pick<PageScraper, 'scrape' | 'drop'>;
 
 type ScraperOptions = Pick<HttpPageOptions, 'tls' | 'dialTimeoutMs' | 'signal'> & {
   readonly families: ReadonlySet<string>;
@@ -13,19 +13,38 @@ type ScraperOptions = Pick<HttpPageOptions, 'tls' | 'dialTimeoutMs' | 'signal'> 
   readonly urls?: ReadonlyMap<string, URL> | undefined;
 };
 
-export function createScraper({ families, urls, ...options }: ScraperOptions) {
+/** Reads metrics pages over connections that stay open between reads. */
+type PageScraper = {
+  /** The deadline covers the whole response. Rejects with an EtcdError. */
+  readonly scrape: (from: string, deadlineMs: number, previous?: PageShape) => Promise<ScrapedPage>;
+  /** Like `scrape`, but parses every family that the page declares. */
+  readonly scrapeAll: (
+    from: string,
+    deadlineMs: number,
+    previous?: PageShape,
+  ) => Promise<{ declared: FamilyDeclarations; set: MetricSet }>;
+  /** Reads any other page of the server over the same connection. */
+  readonly readText: (from: string, deadlineMs: number) => Promise<string>;
+  readonly drop: () => void;
+};
+
+type ScrapedPage = Omit<FetchedPage, 'body'> & {
+  readonly from: string;
+  readonly bytes: number;
+  readonly set: MetricSet;
+};
+
+export function createScraper({ families, urls, ...options }: ScraperOptions): PageScraper {
   const headers = { accept: 'text/plain;version=0.0.4' };
   const pages = createHttpPageReader({ ...options, label: 'metrics page', maxMiB: 16, headers: () => headers });
   const read = (from: string, deadlineMs: number) => pages.read(urls?.get(from) ?? new URL(from), deadlineMs);
   return {
-    /** The deadline covers the whole response. Rejects with an EtcdError. */
     scrape: async (from: string, deadlineMs: number, previous?: PageShape | undefined) => {
       const { body, ...page } = await read(from, deadlineMs);
       const set = parseMetrics(body, families, previous);
       releasePage(body);
       return { from, bytes: body.length, ...page, set };
     },
-    /** Like `scrape`, but parses every family that the page declares. */
     scrapeAll: async (from: string, deadlineMs: number, previous?: PageShape | undefined) => {
       const { body } = await read(from, deadlineMs);
       const declared = parseDeclarations(body);
@@ -33,7 +52,6 @@ export function createScraper({ families, urls, ...options }: ScraperOptions) {
       releasePage(body);
       return { declared, set };
     },
-    /** Reads any other page of the server over the same connection. */
     readText: async (from: string, deadlineMs: number) => {
       const { body } = await read(from, deadlineMs);
       const text = body.toString();

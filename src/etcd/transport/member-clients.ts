@@ -7,14 +7,20 @@ import { toEndpointKey } from './endpoint.ts';
 import { EtcdError } from './etcd-error.ts';
 import type { ClientContext } from './grpc/caller.ts';
 import { createPasswordRule, createTokenCache } from './grpc/credentials.ts';
-import { createEtcdClient } from './grpc/etcd-client.ts';
+import { createEtcdClient, type EtcdClient } from './grpc/etcd-client.ts';
 import type { MemberContext, TargetMember } from './grpc/member-caller.ts';
-import { createWritingClient } from './grpc/writing-client.ts';
+import { createWritingClient, type WritingClient } from './grpc/writing-client.ts';
 import { listMemberAddresses } from './member-addresses.ts';
 import { openTlsStore } from './tls-store.ts';
 
 /** One lazily opened client per member. A member-specific call reaches that member or fails. */
-export type MemberClients = ReturnType<typeof createMemberClients>;
+export type MemberClients = {
+  readonly client: (memberId: string) => EtcdClient;
+  readonly writer: (memberId: string) => WritingClient;
+  /** A newer view can have different members or addresses. */
+  readonly setView: (newer: KnownMembers) => void;
+  readonly close: () => void;
+};
 
 type KnownMembers = Pick<ClusterView, 'members' | 'clusterId' | 'fallbackReason'>;
 
@@ -24,7 +30,7 @@ export const createClientContext = (connection: Connection): ClientContext => ({
   tokens: createTokenCache(connection.user, createPasswordRule(connection)),
 });
 
-export function createMemberClients(initialView: KnownMembers, connection: Connection) {
+export function createMemberClients(initialView: KnownMembers, connection: Connection): MemberClients {
   let view = initialView;
   const context = createClientContext(connection);
   const openClients: { readonly close: () => void }[] = [];
@@ -47,7 +53,6 @@ export function createMemberClients(initialView: KnownMembers, connection: Conne
   return {
     client: perMember(createEtcdClient),
     writer: perMember(createWritingClient),
-    /** A newer view can have different members or addresses. */
     setView(newer: KnownMembers) {
       view = newer;
     },

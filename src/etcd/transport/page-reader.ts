@@ -10,7 +10,12 @@ import { createRejectionBackoff } from './rejection-backoff.ts';
 import type { TlsStore } from './tls-store.ts';
 
 /** Reads pages over connections that stay open between reads. */
-export type HttpPageReader = ReturnType<typeof createHttpPageReader>;
+export type HttpPageReader = {
+  /** The deadline covers the whole response. Rejects with an EtcdError. */
+  readonly read: (url: URL, deadlineMs: number) => Promise<FetchedPage>;
+  /** Closes the connections. The next read reconnects with the current TLS files. */
+  readonly drop: () => void;
+};
 
 /** `seconds` is the duration of the request, and `mono` is its completion time in monotonic ms. */
 export type FetchedPage = {
@@ -41,7 +46,12 @@ export type HttpPageOptions = {
 const hedgePauseMs = 120_000;
 
 /** Follows no redirects, uses no proxy, and rejects pages that are compressed or larger than `maxMiB`. */
-export function createHttpPageReader({ tls, dialTimeoutMs, signal: stop, ...options }: HttpPageOptions) {
+export function createHttpPageReader({
+  tls,
+  dialTimeoutMs,
+  signal: stop,
+  ...options
+}: HttpPageOptions): HttpPageReader {
   const { label, maxMiB, okStatuses, headers } = options;
   const grpcOnlyHosts = new Set<string>();
   /** The time of each host's last slow response, unless a second connection was faster. */
@@ -102,7 +112,6 @@ export function createHttpPageReader({ tls, dialTimeoutMs, signal: stop, ...opti
   };
 
   return {
-    /** The deadline covers the whole response. Rejects with an EtcdError. */
     read: async (url: URL, deadlineMs: number) => {
       const started = performance.now();
       const timeoutMessage = `${url.host} did not send a complete ${label} within ${deadlineMs} ms`;
@@ -124,7 +133,6 @@ export function createHttpPageReader({ tls, dialTimeoutMs, signal: stop, ...opti
         done();
       }
     },
-    /** Closes the connections. The next read reconnects with the current TLS files. */
     drop: () => {
       connecting.abort();
       connecting = new AbortController();

@@ -3,10 +3,23 @@ import { toDisposable } from '../../system/disposable.ts';
 import { createInputCollection } from '../../system/garbage-collection.ts';
 import { guardedFs } from '../../system/guarded-fs/guarded-fs.ts';
 import { clamp } from '../../util/math.ts';
-import { createRecordParser, walChunkBytes } from '../files/record-parser.ts';
+import { createRecordParser, type RecordCheck, type WalRecord, walChunkBytes } from '../files/record-parser.ts';
 import { isWalFile, readWalOwner, type WalOwner } from '../files/wal-file.ts';
 
-export type WalSegment = Awaited<ReturnType<typeof openSegment>>;
+/** A WAL file that etcd can still be writing. `load` reads a chunk off the main thread, and `next` parses it. */
+export type WalSegment = {
+  readonly name: string;
+  readonly inode: number;
+  readonly load: () => Promise<void>;
+  readonly next: (check: RecordCheck) => WalRecord | undefined;
+  readonly offset: () => number;
+  readonly isPartial: () => boolean;
+  /** Whether the last chunk ended before the records did. */
+  readonly hasMore: () => boolean;
+  readonly isAtEof: () => boolean;
+  readonly erase: () => void;
+  readonly close: () => void;
+};
 
 /** Covers one poll of a quiet cluster. A WAL file is preallocated, so every read returns its full size. */
 const minReadBytes = 32 * 1024;
@@ -15,8 +28,7 @@ const minReadBytes = 32 * 1024;
 export const listSegments = async (directory: string): Promise<string[]> =>
   (await guardedFs.list(directory)).filter(isWalFile).sort();
 
-/** Opens a WAL file that etcd can still be writing. `load` reads a chunk off the main thread, and `next` parses it. */
-export async function openSegment(directory: string, name: string) {
+export async function openSegment(directory: string, name: string): Promise<WalSegment> {
   const file = await guardedFs.open(join(directory, name));
   const { next, getOffset, isPartial, erase, ...parser } = createRecordParser();
   const collectGarbage = createInputCollection('young');
@@ -24,7 +36,6 @@ export async function openSegment(directory: string, name: string) {
   let lastOffset = 0;
   let readBytes = 0;
 
-  /** Whether the last chunk ended before the records did. */
   const hasMore = () => parser.neededBytes() > 0 && !isAtEof;
 
   const load = async () => {

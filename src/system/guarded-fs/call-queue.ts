@@ -17,13 +17,20 @@ type Job = {
   readonly reject?: (error: HungError) => void;
 };
 
-export type CallQueue = ReturnType<typeof createCallQueue>;
-
 /**
  * Runs the calls to a file system one at a time, so that a hang blocks only one thread. Once a call misses the
  * deadline, all calls fail immediately with a HungError until it returns.
  */
-export function createCallQueue() {
+export type CallQueue = {
+  /** `onLate` gets a result that arrives after the deadline, such as a handle that must be closed. */
+  readonly run: <T>(path: string, call: () => Promise<T>, onLate?: (result: T) => void) => Promise<T>;
+  /** Makes a call that must not be skipped, as soon as the file system responds. */
+  readonly runEventually: <T>(path: string, call: () => Promise<T>) => Promise<T>;
+  readonly getHang: () => Hang | undefined;
+  readonly isBusy: () => boolean;
+};
+
+export function createCallQueue(): CallQueue {
   let waiting: Job[] = [];
   let isRunning = false;
   let hang: Hang | undefined;
@@ -53,14 +60,12 @@ export function createCallQueue() {
   };
 
   return {
-    /** `onLate` gets a result that arrives after the deadline, such as a handle that must be closed. */
     run: <T>(path: string, call: () => Promise<T>, onLate?: (result: T) => void): Promise<T> =>
       new Promise((resolve, reject) => {
         if (hang !== undefined) return reject(new HungError(path));
         const settle = (result: T) => (hang === undefined ? resolve(result) : onLate?.(result));
         void enqueue({ path, reject, call: () => Promise.resolve().then(call).then(settle, reject) });
       }),
-    /** Makes a call that must not be skipped, as soon as the file system responds. */
     runEventually: <T>(path: string, call: () => Promise<T>): Promise<T> =>
       new Promise((resolve, reject) => {
         void enqueue({ path, call: () => Promise.resolve().then(call).then(resolve, reject) });

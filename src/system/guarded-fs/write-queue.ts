@@ -1,3 +1,4 @@
+import type { FileStat } from './file-calls.ts';
 import { openWithoutDeadline } from './guarded-fs.ts';
 
 /** About 15 minutes of a recording of three members. */
@@ -23,10 +24,16 @@ export function createWriteQueue(maxBytes = defaultMaxBytes) {
   };
 }
 
-export type PrivateFile = Awaited<ReturnType<typeof createPrivateFile>>;
+/** A file that is open for writing. Its calls have no deadline. */
+export type PrivateFile = {
+  readonly write: (bytes: Buffer) => Promise<void>;
+  readonly stat: () => Promise<FileStat>;
+  readonly sync: () => Promise<void>;
+  readonly close: () => Promise<void>;
+};
 
 /** Creates a file that only its owner can read. Rejects if the name exists, even as a symlink. */
-export async function createPrivateFile(path: string) {
+export async function createPrivateFile(path: string): Promise<PrivateFile> {
   const run = await openWithoutDeadline(path);
   const fd = await run((calls) => calls.create(path));
   return {

@@ -3,20 +3,33 @@ import type { ClusterSample } from '../../../model/sample/sample.ts';
 import { errorMessage, UsageError } from '../../../text/errors.ts';
 import { buildOutputPath, shortenPath, waitForDisk } from '../../process/output-file.ts';
 
-export type RecordingSwitch = Awaited<ReturnType<typeof createRecordingSwitch>>;
+/** A recording that can be toggled. */
+export type RecordingSwitch = {
+  /** Throws for each sample that is not recorded. */
+  readonly write: (sample: ClusterSample) => void;
+  readonly flush: () => Promise<unknown> | undefined;
+  /** Returns a status message. Calls must not overlap. */
+  readonly toggle: () => Promise<string>;
+  /** Unlike `describe`, returns undefined after a failure. */
+  readonly current: () => RecordingStatus | undefined;
+  readonly describe: () => RecordingStatus | undefined;
+  /** Resolves to whether every sample was recorded. */
+  readonly close: () => Promise<boolean>;
+};
 
-/** A recording that can be toggled. With `path`, it starts immediately or rejects with a UsageError. */
+type RecordingStatus = { readonly path: string; readonly bytes: number; readonly files: number };
+
+/** With `path`, the recording starts immediately or rejects with a UsageError. */
 export async function createRecordingSwitch(
   path: string | undefined,
   flag = '--record',
   onMessage?: RecorderOptions['notify'],
-) {
+): Promise<RecordingSwitch> {
   let recorder = path === undefined ? undefined : await openOrThrow(path, flag, onMessage);
   let hasGap = false;
   let reportedProblem: string | undefined;
   const describe = () => recorder && { path: recorder.path, bytes: recorder.bytes(), files: recorder.files() };
   return {
-    /** Throws for each sample that is not recorded. */
     write: (sample: ClusterSample) => {
       recorder?.write(sample);
       reportedProblem = recorder?.problem();
@@ -26,7 +39,6 @@ export async function createRecordingSwitch(
       throw new Error('samples are dropped until its disk responds');
     },
     flush: () => recorder?.flush(),
-    /** Returns a status message. Calls must not overlap. */
     toggle: async () => {
       const stopped = recorder;
       const wasRunning = stopped !== undefined && stopped.problem() === undefined;
@@ -39,10 +51,8 @@ export async function createRecordingSwitch(
       recorder = await openRecorder(await buildOutputPath(Date.now(), '.ndjson'), { notify: onMessage });
       return `recording to ${shortenPath(recorder.path)}`;
     },
-    /** Unlike `describe`, returns undefined after a failure. */
     current: () => (recorder?.problem() === undefined ? describe() : undefined),
     describe,
-    /** Resolves to whether every sample was recorded. */
     close: async (): Promise<boolean> => {
       if (recorder !== undefined) await waitForDisk(recorder.close(), recorder.path);
       const problem = recorder?.problem();

@@ -6,33 +6,44 @@ import { type BoltPage, type BoltPages, type BoltSource, openPages, readBoltSour
 type VisitBucket = (name: string) => (key: Buffer, value: Buffer) => void;
 
 /** A bbolt database that is read page by page and never loaded in full. */
-export type BoltFile = NonNullable<ReturnType<typeof readBoltFile>>;
+export type BoltFile = {
+  readonly meta: BoltMeta;
+  /** How many of the two meta pages are valid. */
+  readonly metas: number;
+  /** Whether this is a snapshot from the API that was cut or padded to whole pages, if it has no checksum. */
+  readonly lacksChecksum: () => boolean;
+  /** Visits every bucket in key order, and yields after each page. Call it only once. */
+  readonly read: (visit: VisitBucket) => Generator<void, void>;
+  /** Reads only a few pages. Returns undefined if the bucket is empty or unreadable. */
+  readonly readLastKey: (bucket: string) => Generator<void, Buffer | undefined>;
+  /** Reads only the pages of one bucket, and skips corrupt ones. */
+  readonly readBucket: (bucket: string, visit: VisitElement, direction?: Direction) => Generator<void, void>;
+  /** Reads only a few pages. Returns undefined if they are corrupt. */
+  readonly readBucketNames: () => Generator<void, readonly string[] | undefined>;
+  /** `usedBytes` and `faults` are only complete after `read` has finished. */
+  readonly usedBytes: () => number;
+  readonly faults: BoltPages['faults'];
+  /** Whether a transaction has committed since the file was opened, which makes the data read inconsistent. */
+  readonly hasChanged: () => boolean;
+};
 
 /** Opens the database in the first `bytes` of a source. Returns undefined if neither meta page is valid. */
-export function readBoltFile(source: BoltSource, bytes: number) {
+export function readBoltFile(source: BoltSource, bytes: number): BoltFile | undefined {
   const metas = readMetas(readMetaRegion(source));
   const [meta] = metas;
   if (meta === undefined) return undefined;
   const pages = openPages(source, meta, bytes);
   return {
     meta,
-    /** How many of the two meta pages are valid. */
     metas: metas.length,
-    /** Whether this is a snapshot from the API that was cut or padded to whole pages, if it has no checksum. */
     lacksChecksum: () => lacksChecksum(source, meta, bytes),
-    /** Visits every bucket in key order, and yields after each page. Call it only once. */
     read: (visit: VisitBucket) => readAll(pages, meta, visit),
-    /** Reads only a few pages. Returns undefined if the bucket is empty or unreadable. */
     readLastKey: (bucket: string) => readLastKey(openPages(source, meta, bytes), meta.rootPage, bucket),
-    /** Reads only the pages of one bucket, and skips corrupt ones. */
     readBucket: (bucket: string, visit: VisitElement, direction?: Direction) =>
       walkBucket(openPages(source, meta, bytes), meta.rootPage, bucket, visit, direction),
-    /** Reads only a few pages. Returns undefined if they are corrupt. */
     readBucketNames: () => readNames(openPages(source, meta, bytes), meta.rootPage),
-    /** `usedBytes` and `faults` are only complete after `read` has finished. */
     usedBytes: () => (pages.countRead() + 2) * meta.pageBytes,
     faults: pages.faults,
-    /** Whether a transaction has committed since the file was opened, which makes the data read inconsistent. */
     hasChanged: () => readMetas(readMetaRegion(source))[0]?.txId !== meta.txId,
   };
 }

@@ -17,7 +17,17 @@ export type BoltPage = {
 };
 
 /** Reads each page of a file at most once. */
-export type BoltPages = ReturnType<typeof openPages>;
+export type BoltPages = {
+  /** Marks a page as referenced. Returns false if it is out of range or already referenced. */
+  readonly claim: (page: number) => boolean;
+  readonly reportFault: (page: number, text: string) => void;
+  /** Reports a fault and returns undefined if the page is corrupt. */
+  readonly read: (page: number) => BoltPage | undefined;
+  /** Counts every fault, but retains only the first few. */
+  readonly faults: () => { count: number; first: PageFault[] };
+  /** The number of pages read, including overflow pages. */
+  readonly countRead: () => number;
+};
 
 const kindsByFlag: Readonly<Record<number, BoltPage['kind']>> = { 1: 'branch', 2: 'leaf', 16: 'freelist' };
 const maxRetainedFaults = 10;
@@ -26,7 +36,7 @@ const maxOverflowBytes = 64 * 1024 * 1024;
 
 const maxReadAheadBytes = 256 * 1024;
 
-export function openPages(source: BoltSource, { pageBytes, pageCount }: BoltMeta, fileBytes: number) {
+export function openPages(source: BoltSource, { pageBytes, pageCount }: BoltMeta, fileBytes: number): BoltPages {
   const pagesInFile = Math.min(pageCount, Math.ceil(fileBytes / pageBytes));
   /** One bit per referenced page. */
   const claimed = new Uint8Array(Math.ceil(pagesInFile / 8));
@@ -70,10 +80,8 @@ export function openPages(source: BoltSource, { pageBytes, pageCount }: BoltMeta
   };
 
   return {
-    /** Marks a page as referenced. Returns false if it is out of range or already referenced. */
     claim,
     reportFault,
-    /** Reports a fault and returns undefined if the page is corrupt. */
     read: (page: number) => {
       const start = readBytes(page, pageBytes);
       if (start === undefined) return void reportFault(page, 'it is truncated');
@@ -92,9 +100,7 @@ export function openPages(source: BoltSource, { pageBytes, pageCount }: BoltMeta
         return void reportFault(page, 'its entry count is invalid');
       return { kind, count, bytes };
     },
-    /** Counts every fault, but retains only the first few. */
     faults: () => ({ count: faultCount, first: firstFaults }),
-    /** The number of pages read, including overflow pages. */
     countRead: () => pagesRead,
   };
 }

@@ -18,7 +18,17 @@ export type Authenticate = (
  * is repeated only when a server rejects the token, and at most every 30 seconds after a wrong password. Connections
  * take turns to log in until one succeeds, and a failed login is reported only on its own connection.
  */
-export type TokenCache = ReturnType<typeof createTokenCache>;
+export type TokenCache = {
+  readonly hasUser: boolean;
+  /** Returns undefined if credentials are safe to send to the endpoint, or if there is no user. */
+  readonly getWithholdReason: PasswordRule;
+  /** Pass `rejected` if this connection's server has rejected a token. */
+  readonly get: (
+    connection: object,
+    authenticate: Authenticate,
+    rejected?: { readonly token: string | undefined },
+  ) => Promise<string | undefined>;
+};
 
 const loginBackoffMs = 30_000;
 /** How long a login runs before the next one starts. At etcd's default bcrypt cost, a login takes about 100 ms. */
@@ -29,7 +39,7 @@ export function createTokenCache(
   user: Connection['user'],
   rule: PasswordRule = () => undefined,
   now: () => number = () => performance.now(),
-) {
+): TokenCache {
   /** A stale token has been rejected by some member. */
   let last: { readonly token: string | undefined; isStale: boolean } | undefined;
   let rejection: { readonly error: EtcdError; readonly at: number } | undefined;
@@ -67,9 +77,7 @@ export function createTokenCache(
 
   return {
     hasUser: user !== undefined,
-    /** Returns undefined if credentials are safe to send to the endpoint, or if there is no user. */
     getWithholdReason: user === undefined ? () => undefined : rule,
-    /** Pass `rejected` if this connection's server has rejected a token. */
     get: async (connection: object, authenticate: Authenticate, rejected?: { readonly token: string | undefined }) => {
       if (user === undefined) return undefined;
       throwIfBackingOff();

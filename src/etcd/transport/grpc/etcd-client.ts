@@ -36,10 +36,65 @@ export type SnapshotPart = { readonly bytes: Uint8Array; readonly remainingBytes
  * Read-only calls to one endpoint. Each has its own deadline and rejects with an EtcdError. A member serves the member
  * list and serializable reads locally, while linearizable reads go through the leader.
  */
-export type EtcdClient = ReturnType<typeof createEtcdClient>;
+export type EtcdClient = {
+  readonly endpoint: string;
+  /** Hedged, because Status decides whether a member is up and must not depend on one connection. */
+  readonly status: (deadlineMs: number, signal?: AbortSignal) => Promise<{ from: Responder; status: StatusSample }>;
+  readonly memberList: (
+    deadlineMs: number,
+    signal?: AbortSignal,
+  ) => Promise<{ from: Responder; members: ListedMember[] }>;
+  /** Returns alarms in the format of Status.errors. The request goes through raft, so never poll it. */
+  readonly alarmList: (deadlineMs: number, signal?: AbortSignal) => Promise<readonly string[]>;
+  /** Reads the nonexistent key "health", so no value is transferred. */
+  readonly read: (
+    mode: 'serializable' | 'linearizable',
+    deadlineMs: number,
+    signal?: AbortSignal,
+  ) => Promise<{ seconds: number; revision: bigint }>;
+  /** Counts a range and returns its first `limit` keys, with value lengths if `want` is `values`. Serializable. */
+  readonly keys: (request: KeysRequest, deadlineMs: number, signal?: AbortSignal) => Promise<KeysResponse>;
+  /** A serializable read of one key that the user wants to see. Returns undefined if it does not exist. */
+  readonly get: (key: Uint8Array, deadlineMs: number, signal?: AbortSignal) => Promise<KeyWithValue | undefined>;
+  /** Reads a range with its values, serializable by default. */
+  readonly values: (request: ValuesRequest, deadlineMs: number) => Promise<ValuesResponse>;
+  /** A timed linearizable read of one key, which also shows whether consistent reads work. */
+  readonly getLinearizable: (
+    key: Uint8Array,
+    deadlineMs: number,
+    signal?: AbortSignal,
+  ) => Promise<{ seconds: number; found: KeyWithValue | undefined; revision: bigint }>;
+  /** How many calls of `values` and `getLinearizable` have succeeded. A poll reads only with those. */
+  readonly countReads: () => number;
+  /** Streams the writes to a range for `durationMs`. Keep that short, because the member sends every value. */
+  readonly watch: (
+    range: KeyRange,
+    onWrites: (writes: readonly KeyWrite[]) => void,
+    options: WatchOptions,
+  ) => Promise<void>;
+  /**
+   * Streams the member's database, followed by its 32-byte SHA-256. While `onPart` is pending, the member waits and
+   * cannot reuse freed database pages. There is no overall deadline, only an idle timeout. An EtcdError from `onPart`
+   * aborts the call and is rethrown.
+   */
+  readonly snapshot: (onPart: (part: SnapshotPart) => Promise<void>, options: SnapshotOptions) => Promise<void>;
+  /**
+   * Makes the member hash its database now, which blocks its clients meanwhile. For a revision that it has compacted,
+   * etcd fails or returns the hash that it cached at the compaction, so the latest revision is hashed instead.
+   */
+  readonly hashKv: (
+    wanted: bigint,
+    deadlineMs: number,
+    signal?: AbortSignal,
+  ) => Promise<{ hash: number; compactRevision: bigint; hashRevision: bigint }>;
+  /** In ms since epoch. Undefined before the first TLS connection. */
+  readonly servingCertNotAfter: () => number | undefined;
+  readonly servingCertName: () => string | undefined;
+  readonly close: () => void;
+};
 
 /** Connects on the first call. */
-export function createEtcdClient(endpoint: string, context: MemberContext) {
+export function createEtcdClient(endpoint: string, context: MemberContext): EtcdClient {
   const caller = createMemberCaller(endpoint, context);
   const { link, send, sendToMember, close } = caller;
   let readCount = 0;
@@ -56,7 +111,6 @@ export function createEtcdClient(endpoint: string, context: MemberContext) {
   };
   return {
     endpoint,
-    /** Hedged, because Status decides whether a member is up and must not depend on one connection. */
     status: (deadlineMs: number, signal?: AbortSignal) => {
       const requestStatus = async (via: MemberCaller, timeoutMs: number) => {
         let connectedMono: number | undefined;
@@ -79,20 +133,17 @@ export function createEtcdClient(endpoint: string, context: MemberContext) {
       const { message } = await send(rpcs.memberList, deadlineMs, signal);
       return toMemberList(toResponder(message.header), message.members);
     },
-    /** Returns alarms in the format of Status.errors. The request goes through raft, so never poll it. */
     alarmList: async (deadlineMs: number, signal?: AbortSignal): Promise<readonly string[]> => {
       const { alarms } = (await send(rpcs.alarmList, deadlineMs, signal)).message;
       return shortenAll(
         alarms.map(({ memberID, alarm }) => `memberID:${memberID} alarm:${knownAlarms[alarm - 1] ?? alarm}`),
       );
     },
-    /** Reads the nonexistent key "health", so no value is transferred. */
     read: async (mode: 'serializable' | 'linearizable', deadlineMs: number, signal?: AbortSignal) => {
       const request = { key: healthKey, limit: 1n, serializable: mode === 'serializable', want: 'keys' } as const;
       const { message, seconds } = await sendToMember(rpcs.range(request), deadlineMs, signal);
       return { seconds, revision: message.header?.revision ?? 0n };
     },
-    /** Counts a range and returns its first `limit` keys, with value lengths if `want` is `values`. Serializable. */
     keys: async ({ limit, ...range }: KeysRequest, deadlineMs: number, signal?: AbortSignal) => {
       const request = { ...range, limit: BigInt(limit), serializable: true };
       const { message } = await send(rpcs.range(request), deadlineMs, signal);
@@ -101,12 +152,10 @@ export function createEtcdClient(endpoint: string, context: MemberContext) {
         keys: message.kvs.map((kv) => ({ key: kv.key, valueBytes: kv.value.length })),
       };
     },
-    /** A serializable read of one key that the user wants to see. Returns undefined if it does not exist. */
     get: async (key: Uint8Array, deadlineMs: number, signal?: AbortSignal): Promise<KeyWithValue | undefined> => {
       const request = { key, limit: 1n, serializable: true, want: 'values' } as const;
       return (await send(rpcs.range(request), deadlineMs, signal)).message.kvs[0];
     },
-    /** Reads a range with its values, serializable by default. */
     values: async ({ limit, want = 'values', serializable = true, ...range }: ValuesRequest, deadlineMs: number) => {
       const request = { ...range, want, limit: BigInt(limit), serializable };
       const { header, count, kvs, more } = (await send(rpcs.range(request), deadlineMs)).message;
@@ -119,7 +168,6 @@ export function createEtcdClient(endpoint: string, context: MemberContext) {
         more,
       };
     },
-    /** A timed linearizable read of one key, which also shows whether consistent reads work. */
     getLinearizable: async (key: Uint8Array, deadlineMs: number, signal?: AbortSignal) => {
       const request = { key, limit: 1n, serializable: false, want: 'values' } as const;
       const { message, seconds } = await sendToMember(rpcs.range(request), deadlineMs, signal, {
@@ -129,9 +177,7 @@ export function createEtcdClient(endpoint: string, context: MemberContext) {
       const found: KeyWithValue | undefined = message.kvs[0];
       return { seconds, found, revision: message.header?.revision ?? 0n };
     },
-    /** How many calls of `values` and `getLinearizable` have succeeded. A poll reads only with those. */
     countReads: () => readCount,
-    /** Streams the writes to a range for `durationMs`. Keep that short, because the member sends every value. */
     watch: async (
       range: KeyRange,
       onWrites: (writes: readonly KeyWrite[]) => void,
@@ -140,15 +186,7 @@ export function createEtcdClient(endpoint: string, context: MemberContext) {
       const watch = rpcs.watch(range, durationMs, (response) => onWrites(toWrites(response)));
       await send(watch, durationMs + deadlineMs, signal);
     },
-    /**
-     * Streams the member's database, followed by its 32-byte SHA-256. While `onPart` is pending, the member waits and
-     * cannot reuse freed database pages. There is no overall deadline, only an idle timeout. An EtcdError from `onPart`
-     * aborts the call and is rethrown.
-     */
-    snapshot: async (
-      onPart: (part: SnapshotPart) => Promise<void>,
-      { idleTimeoutMs, signal }: { idleTimeoutMs: number; signal?: AbortSignal | undefined },
-    ) => {
+    snapshot: async (onPart: (part: SnapshotPart) => Promise<void>, { idleTimeoutMs, signal }: SnapshotOptions) => {
       const snapshot = rpcs.snapshot(async ({ blob: bytes, remainingBytes }, { suspend }) => {
         // A member that cannot read its database sends empty parts forever. They must not reset the timeout.
         if (bytes.length === 0) return;
@@ -156,10 +194,6 @@ export function createEtcdClient(endpoint: string, context: MemberContext) {
       });
       await sendToMember(snapshot, idleTimeoutMs, signal);
     },
-    /**
-     * Makes the member hash its database now, which blocks its clients meanwhile. For a revision that it has compacted,
-     * etcd fails or returns the hash that it cached at the compaction, so the latest revision is hashed instead.
-     */
     hashKv: async (wanted: bigint, deadlineMs: number, signal?: AbortSignal) => {
       const revision = (await hasRevision(wanted - 1n, deadlineMs, signal)) ? wanted : latestRevision;
       const { message } = await sendToMember(rpcs.hashKV(revision), deadlineMs, signal);
@@ -167,7 +201,6 @@ export function createEtcdClient(endpoint: string, context: MemberContext) {
       // Before 3.6, only the header shows which revision was the latest.
       return { hash, compactRevision, hashRevision: message.hashRevision || revision || (header?.revision ?? 0n) };
     },
-    /** In ms since epoch. Undefined before the first TLS connection. */
     servingCertNotAfter: () => describeCertificate(link.certificate()).notAfter,
     servingCertName: () => describeCertificate(link.certificate()).name,
     close,
@@ -182,7 +215,10 @@ export type ValuesRequest = Pick<RangeRequest, 'key' | 'end' | 'revision' | 'min
 };
 
 type WatchOptions = { durationMs: number; deadlineMs: number; signal?: AbortSignal | undefined };
+type SnapshotOptions = { idleTimeoutMs: number; signal?: AbortSignal | undefined };
 type KeysRequest = KeyRange & { readonly limit: number; readonly want: RangeRequest['want'] };
+type KeysResponse = { count: number; keys: { key: Uint8Array; valueBytes: number }[] };
+type ValuesResponse = { from: Responder; revision: bigint; count: number; kvs: readonly KeyRecord[]; more: boolean };
 
 function toWrites({ events, canceled, cancelReason }: WatchResponse): readonly KeyWrite[] {
   if (canceled) throw createStatusError(cancelReason || 'the member closed the watch', Code.Unknown);

@@ -19,7 +19,26 @@ export type Http2Connection = {
 };
 
 /** An HTTP/2 connection to an endpoint that is opened on demand, and reopened after a loss. */
-export type Http2Link = ReturnType<typeof createHttp2Link>;
+export type Http2Link = {
+  /** Returns the same object for as long as the connection lasts. Rejects with an EtcdError. */
+  readonly connect: () => Promise<Http2Connection>;
+  /** Returns whether the server acknowledges a ping in time, which it does even during a long call. */
+  readonly ping: (timeoutMs: number) => Promise<boolean>;
+  /** Takes the result of each call, because TLS 1.3 rejects a client only after the handshake. */
+  readonly recordResult: (error?: EtcdError) => void;
+  /** Closes the connection; calls on it fail with `reason`. The next call opens a new one. */
+  readonly drop: (reason?: EtcdError) => void;
+  /** Whether the latest connection attempt has not completed its TCP handshake. */
+  readonly isDialing: () => boolean;
+  /** Whether the server has sent HTTP/2 settings on the current connection. */
+  readonly hasReceivedData: () => boolean;
+  /** When the current connection was opened, in monotonic ms. */
+  readonly connectedMono: () => number | undefined;
+  /** The server's address, if the server is on this machine. */
+  readonly localAddress: () => TcpAddress | undefined;
+  /** The server's certificate. If it expires soon, it is reread periodically over a separate connection. */
+  readonly certificate: () => X509Certificate | undefined;
+};
 
 const renewalWindowMs = 90 * dayMs;
 
@@ -36,7 +55,7 @@ type LinkOptions = {
 };
 
 /** Each new connection uses the current TLS files. */
-export function createHttp2Link(url: URL, tls: TlsStore, options: LinkOptions) {
+export function createHttp2Link(url: URL, tls: TlsStore, options: LinkOptions): Http2Link {
   const { dialTimeoutMs, onDisconnect, certRefreshMs = 60_000 } = options;
   let session: Promise<OpenSession> | undefined;
   let connecting = new AbortController();
@@ -145,9 +164,7 @@ export function createHttp2Link(url: URL, tls: TlsStore, options: LinkOptions) {
   };
 
   return {
-    /** Returns the same object for as long as the connection lasts. Rejects with an EtcdError. */
     connect: async () => (await getSession()).connection,
-    /** Returns whether the server acknowledges a ping in time, which it does even during a long call. */
     ping: async (timeoutMs: number) => {
       const { http2 } = await getSession();
       const pinged = new Promise<boolean>((resolve) => {
@@ -155,19 +172,12 @@ export function createHttp2Link(url: URL, tls: TlsStore, options: LinkOptions) {
       });
       return awaitWithTimeout(pinged, timeoutMs).catch(() => false);
     },
-    /** Takes the result of each call, because TLS 1.3 rejects a client only after the handshake. */
     recordResult: (error?: EtcdError) => backoff.record(url, error),
-    /** Closes the connection; calls on it fail with `reason`. The next call opens a new one. */
     drop,
-    /** Whether the latest connection attempt has not completed its TCP handshake. */
     isDialing: () => isDialing,
-    /** Whether the server has sent HTTP/2 settings on the current connection. */
     hasReceivedData: () => hasReceivedData,
-    /** When the current connection was opened, in monotonic ms. */
     connectedMono: () => connectedMono,
-    /** The server's address, if the server is on this machine. */
     localAddress: () => localServer,
-    /** The server's certificate. If it expires soon, it is reread periodically over a separate connection. */
     certificate: () => certificate,
   };
 }

@@ -13,50 +13,64 @@ import { type PutRequest, writingRpcs } from './rpcs.ts';
  * deadline and rejects with an EtcdError.
  * Every key is put with a lease, so none is left behind, even if a put arrives late or etcdoc is killed.
  */
-export type WritingClient = ReturnType<typeof createWritingClient>;
+export type WritingClient = {
+  /** Returns the lease ID. */
+  readonly grantLease: (seconds: number, deadlineMs: number, signal?: AbortSignal) => Promise<bigint>;
+  /** Like `grantLease`, but this member itself chooses the ID. */
+  readonly grantOwnLease: (seconds: number, deadlineMs: number) => Promise<bigint>;
+  /** Returns the latency in seconds. */
+  readonly put: (put: PutRequest, deadlineMs: number, signal?: AbortSignal) => Promise<number>;
+  /** Puts a key unless it has changed since `modRevision`. Returns whether it was put. */
+  readonly putIf: (put: PutRequest, modRevision: bigint, deadlineMs: number) => Promise<boolean>;
+  readonly delete: (key: Uint8Array, deadlineMs: number) => Promise<void>;
+  /** Returns whether the lease still existed. */
+  readonly renewLease: (lease: bigint, deadlineMs: number) => Promise<boolean>;
+  /**
+   * Commits a raft entry through this member that changes nothing, by deleting a nonexistent key. etcd accepts this
+   * with a full database, and checks permissions and the CORRUPT alarm only after the commit.
+   */
+  readonly commitNoop: (deadlineMs: number) => Promise<void>;
+  /** Also succeeds if the lease has already expired. */
+  readonly revokeLease: (lease: bigint, deadlineMs: number, signal?: AbortSignal) => Promise<void>;
+  /** Resolves when this member has removed the older revisions, or if they were already compacted. */
+  readonly compact: (revision: bigint, deadlineMs: number, keepAlive: KeepAlive) => Promise<void>;
+  /** Blocks all other requests to the member, and continues even if the call is canceled. */
+  readonly defragment: (deadlineMs: number, keepAlive: KeepAlive) => Promise<void>;
+  /** Must be sent to the leader. */
+  readonly moveLeader: (to: string, deadlineMs: number) => Promise<void>;
+  /** Disarms one alarm of one member. ID 0 selects an alarm that belongs to no member. */
+  readonly disarm: (type: KnownAlarm, id: string, deadlineMs: number) => Promise<void>;
+  readonly close: () => void;
+};
 
-export function createWritingClient(endpoint: string, context: MemberContext) {
+export function createWritingClient(endpoint: string, context: MemberContext): WritingClient {
   const { send, sendToMember, close } = createMemberCaller(endpoint, context);
   return {
-    /** Returns the lease ID. */
     grantLease: async (seconds: number, deadlineMs: number, signal?: AbortSignal) =>
       (await send(writingRpcs.grantLease(seconds), deadlineMs, signal)).message.ID,
-    /** Like `grantLease`, but this member itself chooses the ID. */
     grantOwnLease: async (seconds: number, deadlineMs: number) =>
       (await sendToMember(writingRpcs.grantLease(seconds), deadlineMs)).message.ID,
-    /** Returns the latency in seconds. */
     put: async (put: PutRequest, deadlineMs: number, signal?: AbortSignal) =>
       (await send(writingRpcs.put(put), deadlineMs, signal)).seconds,
-    /** Puts a key unless it has changed since `modRevision`. Returns whether it was put. */
     putIf: async (put: PutRequest, modRevision: bigint, deadlineMs: number) =>
       (await send(writingRpcs.putIf(put, modRevision), deadlineMs)).message.succeeded,
     delete: async (key: Uint8Array, deadlineMs: number) => void (await send(writingRpcs.delete(key), deadlineMs)),
-    /** Returns whether the lease still existed. */
     renewLease: async (lease: bigint, deadlineMs: number) =>
       (await send(writingRpcs.keepAlive(lease), deadlineMs)).message.TTL > 0n,
-    /**
-     * Commits a raft entry through this member that changes nothing, by deleting a nonexistent key. etcd accepts this
-     * with a full database, and checks permissions and the CORRUPT alarm only after the commit.
-     */
     commitNoop: (deadlineMs: number) =>
       ignoreError(/permission denied|corrupt cluster/, sendToMember(writingRpcs.delete(missingKey), deadlineMs)),
-    /** Also succeeds if the lease has already expired. */
     revokeLease: (lease: bigint, deadlineMs: number, signal?: AbortSignal) =>
       ignoreError(/lease not found/, send(writingRpcs.revokeLease(lease), deadlineMs, signal)),
-    /** Resolves when this member has removed the older revisions, or if they were already compacted. */
     compact: (revision: bigint, deadlineMs: number, keepAlive: KeepAlive) => {
       const call = withKeepAlive(writingRpcs.compact(revision), keepAlive);
       return ignoreError(etcdErrors.compacted, withRootHint(sendToMember(call, deadlineMs)));
     },
-    /** Blocks all other requests to the member, and continues even if the call is canceled. */
     defragment: async (deadlineMs: number, keepAlive: KeepAlive) => {
       await withRootHint(sendToMember(withKeepAlive(writingRpcs.defragment, keepAlive), deadlineMs));
     },
-    /** Must be sent to the leader. */
     moveLeader: async (to: string, deadlineMs: number) => {
       await withRootHint(sendToMember(writingRpcs.moveLeader(BigInt(`0x${to}`)), deadlineMs));
     },
-    /** Disarms one alarm of one member. ID 0 selects an alarm that belongs to no member. */
     disarm: async (type: KnownAlarm, id: string, deadlineMs: number) => {
       await withRootHint(send(writingRpcs.disarm(type, BigInt(`0x${id}`)), deadlineMs));
     },
