@@ -15,7 +15,11 @@ const documents = ['README.md', 'CONTRIBUTING.md', 'CHANGELOG.md', 'SECURITY.md'
 test('every link resolves in the repository', () => {
   const untracked = ['.git', '.cache', '.reports', 'dist', 'node_modules'];
   const files = readdirSync('.').flatMap((name) => (untracked.includes(name) ? [] : listCheckoutFiles(name)));
-  expect(findDeadLinks(readTree('.', files), [...documents, ...listCheckoutFiles('contributing')])).toEqual([]);
+  const tree = readTree('.', files);
+  const unshipped = [...listCheckoutFiles('contributing'), 'test/fixtures/recordings/README.md'];
+  expect(findDeadLinks(tree, [...documents, ...unshipped])).toEqual([]);
+  // The packages lack those pages, so CONTRIBUTING.md names them without a link.
+  expect(findDeadMentions(readTree('.', ['CONTRIBUTING.md']), tree)).toEqual([]);
 });
 
 test.each(formats.map(({ fileName, paths }) => ({ name: fileName('1.2.3', 'x64'), paths })))(
