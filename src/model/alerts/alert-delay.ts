@@ -56,10 +56,12 @@ export function markPending(view: ClusterView, keys: readonly string[]): Cluster
       severity === 'info' || isConclusive || explains.some((finding) => finding.severity !== 'info' && !isNew(finding)),
   );
   const pending = listUnexplained(view.findings, confirmed).filter(isNew);
-  const marked = new Map(pending.map((finding) => [finding, { ...finding, isPending: true }]));
+  const marked = new Map(pending.map((finding) => [finding, toPending(finding)]));
   const mark = (finding: Finding): Finding => marked.get(finding) ?? finding;
   const causes = view.causes.map((cause) =>
     confirmed.includes(cause) ? cause : { ...cause, isPending: true, explains: cause.explains.map(mark) },
   );
   return { ...view, findings: view.findings.map(mark), causes };
 }
+
+const toPending = (finding: Finding): Finding => ({ ...finding, isUsual: undefined, isPending: true });

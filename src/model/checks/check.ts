@@ -55,7 +55,7 @@ type MemberEvaluator = (member: MemberView, context: CheckContext, facts: Facts)
 type ClusterEvaluator<Result> = (facts: Facts, context: CheckContext) => Result | readonly Result[];
 
 /** A finding before `evaluateChecks` adds the check id and the default subject. */
-export type CheckFinding = Omit<Finding, 'check' | keyof Subject> & Partial<Subject>;
+export type CheckFinding = Omit<Finding, 'check' | 'isPending' | keyof Subject> & Partial<Subject>;
 type Subject = Pick<Finding, 'subjectType' | 'subject' | 'subjectName'>;
 export type UnmeasuredSubject = Omit<UnmeasuredCheck, 'check'>;
 

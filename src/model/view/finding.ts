@@ -6,7 +6,7 @@ import type { Severity } from '../core/severity.ts';
 import type { Step } from '../core/step.ts';
 
 /** A problem that a check has found. */
-export type Finding = {
+export type Finding = FindingState & {
   readonly check: CheckId;
   readonly severity: Severity;
   readonly subjectType: 'member' | 'cluster' | 'endpoint' | 'file';
@@ -18,8 +18,6 @@ export type Finding = {
   readonly threshold?: number | undefined;
   /** Whether the threshold comes from the config file. */
   readonly isCustomThreshold?: true | undefined;
-  /** A latency that has always been above its default threshold. It alerts, but the cluster is healthy. */
-  readonly isUsual?: true | undefined;
   /** Carried over from an earlier sample, because this sample cannot measure it. */
   readonly isCarriedOver?: true | undefined;
   /** The inhibit rule that lowered its severity to info. */
@@ -28,8 +26,6 @@ export type Finding = {
   readonly afterEffectOf?: string | undefined;
   /** The check has already waited for the problem to last, so its alert does not. */
   readonly hasLasted?: true | undefined;
-  /** A new warning whose alert has not fired yet. It is listed, but does not change the state of the cluster. */
-  readonly isPending?: boolean | undefined;
   /** Set on a symptom that no cause explains: the evidence at hand, and the diagnostic to run. */
   readonly unexplained?: { readonly evidence: readonly string[]; readonly step: Step } | undefined;
   readonly unit?: Unit | undefined;
@@ -48,6 +44,19 @@ export type Finding = {
   readonly remedy: Step;
   readonly source: string;
 };
+
+/** A finding can be usual or pending, but not both. */
+type FindingState =
+  | {
+      /** A latency that has always been above its default threshold. It alerts, but the cluster is healthy. */
+      readonly isUsual?: true | undefined;
+      readonly isPending?: undefined;
+    }
+  | {
+      /** A new warning whose alert has not fired yet. It is listed, but does not change the state of the cluster. */
+      readonly isPending: true;
+      readonly isUsual?: undefined;
+    };
 
 /** A check that could not run for a subject. It never counts as passed. */
 export type UnmeasuredCheck = {
