@@ -143,7 +143,7 @@ export async function locateEtcd(connection: LocalConnection, view: ClusterView 
   const [server, ...others] = found;
   const isAbsent = server === undefined ? !couldBeLocal : await isUnusedInstallation(server, connection, view);
   const visibility = await runDeferredReads(() =>
-    detectVisibility(connection, isAbsent && isServedElsewhere(view?.members)),
+    detectVisibility(connection, { isElsewhere: isAbsent && isServedElsewhere(view?.members) }),
   );
   const invisible = explainInvisible(visibility, "etcd's host");
   if (visibility.kind === 'remote' || (reason !== undefined && (server === undefined || others.length > 0))) {

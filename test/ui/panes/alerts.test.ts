@@ -42,7 +42,11 @@ test('breaches share the title line before the advice loses a line', () => {
 });
 
 test('a breach whose alert has not fired is pending, and an acknowledged one is dim', () => {
-  const findings = makeSlowDiskView().findings.map((finding) => ({ ...finding, isPending: true }));
+  const findings = makeSlowDiskView().findings.map((finding) => ({
+    ...finding,
+    isUsual: undefined,
+    isPending: true as const,
+  }));
   const text = toScreenText(draw({ view: makeSlowDiskView({ alerts: [], findings }), rows: full }));
   expect(text).not.toMatch(/\d active/);
   expect(text).toContain('> 10 ms   pending');

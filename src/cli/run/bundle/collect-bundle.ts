@@ -80,7 +80,7 @@ async function recordCluster(
   const total = Math.ceil(timings.bundleSeconds / defaultIntervalSeconds) + 1;
   const polled: ClusterSample[] = [];
   const enrich: OpenEnricher = async (opened) => {
-    const enricher = await autoDiagnose(defaultIntervalSeconds * 500)(opened);
+    const enricher = await autoDiagnose({ waitMs: defaultIntervalSeconds * 500 })(opened);
     const add = async (sample: ClusterSample) => {
       const enriched = await enricher.add(sample);
       polled.push(enriched);

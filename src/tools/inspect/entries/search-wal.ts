@@ -107,7 +107,7 @@ export function createWalSearch(
 
   /** Collects the entries after `lastIndex` from the follower's current chunk, and yields each full batch. */
   function* collectLoaded(follower: ReturnType<typeof createWalFollower>, lastIndex: number, earliest: number) {
-    for (let entry = follower.next(true); entry !== undefined; entry = follower.next(true)) {
+    for (let entry = follower.next('verified'); entry !== undefined; entry = follower.next('verified')) {
       const match = entry.index > lastIndex ? matchEntry(decode(entry)) : undefined;
       const timed = match && { ...match, earliest, latest: Date.now() };
       if (timed !== undefined && canBeInTimeRange(timed, filter)) matches.push(timed);

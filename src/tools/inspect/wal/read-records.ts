@@ -107,7 +107,7 @@ function* readRecords(
 function skipBreak(file: WalFile, { kind, next }: Break): boolean {
   if (kind === 'hole' && next !== undefined) file.seek(next);
   else if (kind !== 'checksum') return false;
-  return file.next(false) !== undefined;
+  return file.next('unverified') !== undefined;
 }
 
 function findEarlierBreak(file: WalFile): Break | undefined {
@@ -134,7 +134,7 @@ function classifyRemainder(path: string, next: number, lastEntry: number | undef
   const readAt = (offset: number | undefined) => {
     if (offset === undefined) return undefined;
     file.seek(offset);
-    return file.next(false);
+    return file.next('unverified');
   };
   const entry = readAt(lastEntry);
   const lastIndex =
@@ -143,7 +143,7 @@ function classifyRemainder(path: string, next: number, lastEntry: number | undef
   for (
     let record = readAt(next);
     record !== undefined;
-    record = file.next(false) ?? readAt(file.findRecordAfter(file.getOffset()))
+    record = file.next('unverified') ?? readAt(file.findRecordAfter(file.getOffset()))
   ) {
     const { type, data } = record;
     count += 1;
