@@ -31,7 +31,7 @@ test.each([
 });
 
 test('every command, flag, diagnostic, metric and variable named in a message exists', () => {
-  const layers = ['model', 'diagnostics', 'report', 'ui', 'daemon'].map((layer) => `src/${layer}/`);
+  const layers = ['model', 'tools/diagnostics', 'report', 'ui', 'daemon'].map((layer) => `src/${layer}/`);
   const files = layers.flatMap((layer) =>
     readdirSync(new URL(layer, root), { recursive: true, encoding: 'utf8' }).map((file) => layer + file),
   );
