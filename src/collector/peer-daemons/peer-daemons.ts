@@ -1,8 +1,8 @@
 import type { Connection } from '../../etcd/transport/connection.ts';
 import { EtcdError } from '../../etcd/transport/etcd-error.ts';
 import type { ListedMember } from '../../etcd/transport/grpc/etcd-client.ts';
-import { createHttpPageReader } from '../../etcd/transport/page-reader.ts';
-import { openTlsStore } from '../../etcd/transport/tls-store.ts';
+import { createHttpPageReader, type HttpPageReader } from '../../etcd/transport/page-reader.ts';
+import { openTlsStore, type TlsStore } from '../../etcd/transport/tls-store.ts';
 import { listReportedRisks } from '../../model/maintenance/reported-risks.ts';
 import { hasResponded } from '../../model/sample/access.ts';
 import type { HostSample } from '../../model/sample/host-sample.ts';
@@ -16,10 +16,19 @@ import { dropUnlistedIds } from '../../util/collections.ts';
 import { createPeerMetrics, type PeerMetrics } from './peer-metrics.ts';
 
 /** Access to the etcdoc daemons on the members' hosts. */
-export type PeerDaemonAccess = NonNullable<ReturnType<typeof openPeerDaemons>>;
+export type PeerDaemonAccess = {
+  readonly pages: HttpPageReader;
+  /** Lists candidate URLs for the daemon on a member's host. `isReachable` refers to `endpoint`. */
+  readonly listUrls: (
+    member: ListedMember,
+    endpoint: string | undefined,
+    options: { readonly isReachable: boolean },
+  ) => string[];
+  readonly tls: TlsStore;
+};
 
 /** Returns undefined if peer daemons are not configured. Throws an EtcdError if the CA is unusable. */
-export function openPeerDaemons(connection: Connection, signal: AbortSignal) {
+export function openPeerDaemons(connection: Connection, signal: AbortSignal): PeerDaemonAccess | undefined {
   const { daemons, dialTimeoutMs } = connection;
   if (daemons === undefined) return undefined;
   const { port, ca, tokenFrom } = daemons;
@@ -33,8 +42,7 @@ export function openPeerDaemons(connection: Connection, signal: AbortSignal) {
   const scheme = ca === undefined ? 'http' : 'https';
   return {
     pages,
-    /** Lists candidate URLs for the daemon on a member's host. `isReachable` refers to `endpoint`. */
-    listUrls: (member: ListedMember, endpoint: string | undefined, isReachable: boolean) => {
+    listUrls: (member, endpoint, { isReachable }) => {
       const polled = URL.parse(endpoint ?? '')?.hostname;
       const peers = member.peerUrls.flatMap((url) => URL.parse(url)?.hostname ?? []);
       // Loopback is the member's host only if the member has responded there.
@@ -87,7 +95,9 @@ export function createPeerHosts({ pages, listUrls }: Pick<PeerDaemonAccess, 'pag
   const findUrl = (member: MemberSample): string | undefined => {
     const { host, status, metrics, endpoint } = member;
     if (host !== undefined || status === undefined || metrics === undefined || metrics.relay) return undefined;
-    return isLoopback(URL.parse(endpoint)?.hostname ?? 'localhost') ? undefined : listUrls(member, endpoint, true)[0];
+    return isLoopback(URL.parse(endpoint)?.hostname ?? 'localhost')
+      ? undefined
+      : listUrls(member, endpoint, { isReachable: true })[0];
   };
 
   const fetchHost = async (member: MemberSample, clusterId: string) => {

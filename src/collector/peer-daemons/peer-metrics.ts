@@ -7,7 +7,12 @@ import { formatDuration } from '../../util/format.ts';
 import type { MemberPageContent } from './member-page.ts';
 
 /** Reads a member's metrics from the daemon on its host, as a fallback for the member's own page. */
-export type PeerMetrics = ReturnType<typeof createPeerMetrics>;
+export type PeerMetrics = {
+  /** Returns the daemon's newest sample in local time, cached until the next is due. Rejects with an EtcdError. */
+  readonly read: (url: string, ids: MemberIds, deadlineMs: number) => Promise<MetricsSample>;
+  /** Returns the host metrics that came with a sample from `read`. */
+  readonly getHost: (sample: MetricsSample) => HostSample | undefined;
+};
 
 type MemberIds = { readonly memberId: string; readonly clusterId: string };
 
@@ -28,7 +33,7 @@ type LastResponse = {
   readonly dueAt: number;
 };
 
-export function createPeerMetrics(pages: HttpPageReader) {
+export function createPeerMetrics(pages: HttpPageReader): PeerMetrics {
   let last: LastResponse | undefined;
   let shape: PageShape | undefined;
   let clocks = { wall: Date.now(), mono: performance.now() };
@@ -70,7 +75,6 @@ export function createPeerMetrics(pages: HttpPageReader) {
   };
 
   return {
-    /** Returns the daemon's newest sample in local time, cached until the next is due. Rejects with an EtcdError. */
     read: async (url: string, ids: MemberIds, deadlineMs: number) => {
       const now = { wall: Date.now(), mono: performance.now() };
       // Only the wall clock advances during a suspend, which invalidates the offset.
@@ -83,7 +87,6 @@ export function createPeerMetrics(pages: HttpPageReader) {
       }
       return now.mono < last.dueAt ? last.returned : fetchSample(url, ids, deadlineMs);
     },
-    /** Returns the host metrics that came with a sample from `read`. */
     getHost: (sample: MetricsSample): HostSample | undefined => hosts.get(sample),
   };
 }

@@ -134,7 +134,8 @@ export function createMemberPoll(context: MemberPollContext): MemberPoll {
         const urls = [...new Set([...configured, ...derived, ...metricsUrls.listUnread(hosts)])];
         return request.isPrivate ? urls.filter((url) => !addresses.includes(new URL(url).origin)) : urls;
       };
-      const daemonUrls = () => peerDaemons?.listUrls(member, preferred ?? addresses[0], preferred !== undefined) ?? [];
+      const daemonUrls = () =>
+        peerDaemons?.listUrls(member, preferred ?? addresses[0], { isReachable: preferred !== undefined }) ?? [];
       // A private port says nothing about the member, so its other pages and its daemon are tried.
       const isUp = pendingStatus.then(
         (result) => request.isPrivate || 'status' in result || isRefusal(result.statusError),

@@ -23,10 +23,25 @@ export type RecorderOptions = {
  * Writes samples in the background, to a file that only its owner can read. A recording has the names of the most
  * written keys, but no values or secrets.
  */
-export type Recorder = Awaited<ReturnType<typeof openRecorder>>;
+export type Recorder = {
+  readonly path: string;
+  /** Never waits. While the queue is full, it drops the sample and keeps only its marks. */
+  readonly write: (sample: ClusterSample) => void;
+  /** Puts a mark into the next sample. */
+  readonly mark: (mark: Mark) => void;
+  readonly flush: () => Promise<unknown>;
+  /** Resolves once the queued samples are on the disk. */
+  readonly close: () => Promise<void>;
+  /** The total across all files. */
+  readonly bytes: () => number;
+  readonly files: () => number;
+  readonly isDropping: () => boolean;
+  /** Why the recording stopped, or undefined while it is running. */
+  readonly problem: () => string | undefined;
+};
 
 /** Rejects if the file exists or cannot be created. Symlinks are not followed. */
-export async function openRecorder(path: string, options: RecorderOptions = {}) {
+export async function openRecorder(path: string, options: RecorderOptions = {}): Promise<Recorder> {
   const { maxBytes = 64 * 1024 * 1024, maxFiles = 16, notify = () => {} } = options;
   const run = Date.now();
   const file = await openRotatingFile(path, maxFiles, notify).catch((error: unknown) => {
@@ -82,7 +97,6 @@ export async function openRecorder(path: string, options: RecorderOptions = {}) 
   startPart();
   return {
     path,
-    /** Never waits. While the queue is full, it drops the sample and keeps only its marks. */
     write: (sample: ClusterSample): void => {
       if (closing !== undefined || problem !== undefined) return;
       marks.push(...(sample.marks ?? []));
@@ -97,22 +111,18 @@ export async function openRecorder(path: string, options: RecorderOptions = {}) 
       writeLine({ sample: toRecordedSample(marked, (set) => getShapeId(shapes, set, writeLine)) });
       marks = [];
     },
-    /** Puts a mark into the next sample. */
     mark: (mark: Mark) => {
       marks.push(mark);
     },
     flush: queue.flush,
-    /** Resolves once the queued samples are on the disk. */
     close: (): Promise<void> => {
       endGap();
       closing ??= queue.add(0, file.close).catch(stop);
       return closing;
     },
-    /** The total across all files. */
     bytes: () => writtenBytes,
     files: file.countFiles,
     isDropping: () => gap !== undefined,
-    /** Why the recording stopped, or undefined while it is running. */
     problem: () => problem,
   };
 }

@@ -63,11 +63,12 @@ const pickZoomedMembers = (
 
 function renderLoad(context: PaneContext, pane: PaneId): ReactElement {
   const { view, rows } = context;
-  if (rows < minRowsForReads || !hasAnyMetrics(view)) return <RateChart {...selectWrites(context, pane, true)} />;
+  if (rows < minRowsForReads || !hasAnyMetrics(view))
+    return <RateChart {...selectWrites(context, pane, { showsReads: true })} />;
   const readsRows = Math.floor((rows - 1) * 0.45);
   return (
     <>
-      <RateChart {...selectWrites({ ...context, rows: rows - 1 - readsRows }, pane, false)} />
+      <RateChart {...selectWrites({ ...context, rows: rows - 1 - readsRows }, pane)} />
       {blankLine}
       <RateChart {...selectReads({ ...context, rows: readsRows })} />
     </>

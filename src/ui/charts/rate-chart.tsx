@@ -60,7 +60,7 @@ function drawRates({ values, time }: Series, { rows, columns, display }: Area): 
 }
 
 /** `showsReads` adds the read rate to the title, for screens without a reads chart. */
-export function selectWrites(context: PaneContext, pane: PaneId, showsReads: boolean): RateChartProps {
+export function selectWrites(context: PaneContext, pane: PaneId, { showsReads = false } = {}): RateChartProps {
   const { view, columns, state } = context;
   // Every member applies all writes.
   const series = selectChartSeries(context, 'writesPerSecond', view.members);

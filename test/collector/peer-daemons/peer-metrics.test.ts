@@ -197,7 +197,7 @@ describe('peer daemon requests', () => {
     ],
     ['no address', undefined, false, ['http://10.0.0.11:8080/member']],
   ])('%s', (_, endpoint, answers, urls) =>
-    expect(open({ port: 8080 }).listUrls(member, endpoint, answers)).toEqual(urls),
+    expect(open({ port: 8080 }).listUrls(member, endpoint, { isReachable: answers })).toEqual(urls),
   );
 
   async function served(status: number, headers = {}, body = '{}', pem?: Pem) {

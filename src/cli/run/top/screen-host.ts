@@ -46,8 +46,7 @@ export function createScreenHost(options: ScreenHostOptions): ScreenHost {
   /** Forwards the events. If the user quits during a write, the program waits for it and prints its result. */
   async function* trackRun<Event extends DiagnosticEvent | ActionEvent>(
     events: AsyncIterable<Event>,
-    writes: boolean,
-    signal: AbortSignal,
+    { writes, signal }: { readonly writes: boolean; readonly signal: AbortSignal },
   ): AsyncGenerator<Event> {
     const { promise, resolve } = Promise.withResolvers<void>();
     if (writes) pendingWrites.add(promise);
@@ -94,7 +93,7 @@ export function createScreenHost(options: ScreenHostOptions): ScreenHost {
     diagnostics: connect === undefined ? [] : diagnostics,
     runDiagnostic: (id, signal, ask) => {
       const writes = diagnostics.some((entry) => entry.id === id && entry.effect === 'write');
-      return trackRun(runDiagnosticById(id, { monitor, connect, signal, ask, firstResults }), writes, signal);
+      return trackRun(runDiagnosticById(id, { monitor, connect, signal, ask, firstResults }), { writes, signal });
     },
     ...createMetricPages(monitor, session, connect),
     ...createScreenEvidence(monitor, session, connect),
@@ -110,7 +109,7 @@ export function createScreenHost(options: ScreenHostOptions): ScreenHost {
       const ignoredReasons = options.monitor.latest?.ignoredReasons;
       const connection = await connect();
       const run = runScreenAction({ id, memberId, signal, ask, connection, ignoredReasons, onStepDone });
-      yield* trackRun(run, true, signal);
+      yield* trackRun(run, { writes: true, signal });
     },
     async waitForCleanup() {
       await Promise.all(pendingWrites);
