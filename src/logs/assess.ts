@@ -1,6 +1,6 @@
 import { describeProbe } from '../model/commands/exit-advice.ts';
 import type { LogAdviceId } from '../model/commands/log-advice.ts';
-import type { DiagnosticResult } from '../model/core/diagnostic.ts';
+import type { Verdict } from '../model/core/report.ts';
 import type { Level, Severity } from '../model/core/severity.ts';
 import { findLoggedLoop } from '../model/history/episodes/crash-loop.ts';
 import { areLinesUsual, type KnownLatency } from '../model/summary/usual-lines.ts';
@@ -30,7 +30,7 @@ import { describeStop } from './stops.ts';
 export type LogSummaryRow = RankedRow & {
   /** Empty unless the log has several members that can be told apart. */
   readonly byMember: readonly (LineStats & { readonly label: string })[];
-  /** The summary uses `description` for the top row, and `name` for the others. */
+  /** The headline uses `description` for the top row, and `name` for the others. */
   readonly description: string;
   readonly name: string;
   /** Replaces the advice of the pattern. */
@@ -241,10 +241,10 @@ export function assessLog(
   rows: readonly LogSummaryRow[],
   { read, members, restarts, doubt }: LogEvidence,
   down: readonly MemberEvidence[],
-): Pick<DiagnosticResult, 'verdict' | 'summary'> {
+): Verdict {
   const level = decideLevel(rows, down);
   const missing = [summarizeLogGaps(read), doubt].filter(Boolean).join('; ') || undefined;
-  if (level === 'ok' && read.lines === 0) return { verdict: 'unknown', summary: explainEmptyLog(read) };
+  if (level === 'ok' && read.lines === 0) return { level: 'unknown', headline: explainEmptyLog(read) };
   const problems = rows.filter(({ severity }) => severity !== 'info');
   const [first, ...others] = problems.filter((row) => row.isRecent);
   const earlier = problems.filter((row) => !row.isRecent);
@@ -264,8 +264,8 @@ export function assessLog(
     usual.length > 0 && `as usual for this cluster: ${listNames(usual)}`,
     !isQuiet && missing,
   ];
-  const summary = parts.filter((part) => typeof part === 'string').join('; ');
-  return { verdict: level === 'ok' && missing !== undefined ? 'unknown' : level, summary };
+  const headline = parts.filter((part) => typeof part === 'string').join('; ');
+  return { level: level === 'ok' && missing !== undefined ? 'unknown' : level, headline };
 }
 
 const describeRemainder = (earlier: readonly LogSummaryRow[]): string =>

@@ -3,9 +3,10 @@ import {
   type DiagnosticPage,
   type DiagnosticResult,
   formatDiagnosticUsage,
-  listDiagnosticNotes,
 } from '../model/core/diagnostic.ts';
+import type { Report } from '../model/core/report.ts';
 import { severityLabels } from '../model/core/severity.ts';
+import { formatStep } from '../model/core/step.ts';
 import type { ExitCode } from '../model/summary/verdict.ts';
 import { shortenNamesInResult } from '../model/view/short-names.ts';
 import type { ClusterView } from '../model/view/view.ts';
@@ -15,22 +16,22 @@ import { formatAlignedTable, wrapParagraph, wrapStep } from './text-layout.ts';
 
 export function formatDiagnosticResult(result: DiagnosticResult, view?: ClusterView): PrintableText {
   // The mark explains why a warning has exit code 3.
-  const mark = result.verdict === 'warning' && result.isIncomplete ? ' (incomplete)' : '';
+  const mark = result.level === 'warning' && result.isIncomplete ? ' (incomplete)' : '';
   const headline = wrapParagraph(
-    shortenNamesInResult(result.summary, view),
-    `${severityLabels[result.verdict]} ${result.id}${mark}: `,
+    shortenNamesInResult(result.headline, view),
+    `${severityLabels[result.level]} ${result.id}${mark}: `,
   );
-  const text = headline + formatDiagnosticDetails(result, view);
+  const text = headline + formatReportDetails(result, view);
   if (result.document === undefined) return cleanLines(text);
-  // Comment out the summary, so that the output is valid YAML even with several results.
+  // Comment out the report, so that the output is valid YAML even with several results.
   return cleanLines(`${text.replace(/^(?=.)/gm, '# ')}---\n${result.document}`);
 }
 
-/** Formats the table and the notes. */
-export function formatDiagnosticDetails(result: DiagnosticResult, view?: ClusterView): string {
-  const table = shortenNamesInResult(result.table, view);
-  const notes = shortenNamesInResult(listDiagnosticNotes(result), view).map((note) => wrapStep(note, '- '));
-  return (table && table.rows.length > 0 ? formatAlignedTable(table) : '') + notes.join('');
+/** Formats the table and the steps. */
+export function formatReportDetails(report: Report, view?: ClusterView): string {
+  const table = shortenNamesInResult(report.table, view);
+  const steps = shortenNamesInResult(report.steps, view).map((step) => wrapStep(step, '- '));
+  return (table && table.rows.length > 0 ? formatAlignedTable(table) : '') + steps.join('');
 }
 
 export function formatDiagnosticList(entries: readonly (DiagnosticEntry & DiagnosticPage)[]): PrintableText {
@@ -51,9 +52,21 @@ export function formatDiagnosticJson(
   exitCode: ExitCode,
 ): PrintableText {
   const schema = 'etcdoc.diagnose/v1';
-  // `document` duplicates the data, and the commands are already in the notes.
-  const deduplicated = results.map(({ document: _, commands: __, ...result }) => result);
-  return formatJson({ schema, at: formatIsoTime(at), exitCode, results: deduplicated }, 2);
+  return formatJson({ schema, at: formatIsoTime(at), exitCode, results: results.map(toDiagnosticJson) }, 2);
+}
+
+/** An entry of `results`. It omits `document`, which duplicates the data. */
+export function toDiagnosticJson(result: DiagnosticResult) {
+  const { id, level, isIncomplete, headline, table, steps, data } = result;
+  return {
+    id,
+    verdict: level,
+    ...(isIncomplete && { isIncomplete }),
+    summary: headline,
+    ...(table && { table }),
+    notes: steps.map(formatStep),
+    data,
+  };
 }
 
 export function formatDiagnosticListJson(entries: readonly DiagnosticEntry[]): PrintableText {

@@ -13,8 +13,8 @@ import { checkReportShape } from './check-shape.ts';
 
 const result = {
   id: 'health',
-  verdict: 'critical' as const,
-  summary: 'm2\x1b[2J: not healthy',
+  level: 'critical' as const,
+  headline: 'm2\x1b[2J: not healthy',
   table: {
     columns: ['MEMBER', 'READ'],
     rows: [
@@ -22,7 +22,7 @@ const result = {
       ['m2\r', '-'],
     ],
   },
-  notes: ['a note'],
+  steps: ['a note'],
   data: [{ seconds: 0.004 }],
 };
 
@@ -40,6 +40,14 @@ describe('a result', () => {
       exitCode: 1,
       results: [{ id: 'health', verdict: 'critical', data: [{ seconds: 0.004 }] }],
     });
+  });
+
+  test('as JSON has its keys in a fixed order, each command on one line, and no document', () => {
+    const step = { where: 'on m1', command: 'iostat -x 1', remark: 'await' };
+    const report = { ...result, steps: ['a note', step], document: 'a: 1\n', isIncomplete: true };
+    const [entry] = JSON.parse(formatDiagnosticJson([report], 0, 1)).results;
+    expect(Object.keys(entry)).toEqual(['id', 'verdict', 'isIncomplete', 'summary', 'table', 'notes', 'data']);
+    expect(entry.notes).toEqual(['a note', 'on m1: iostat -x 1  # await']);
   });
 
   test('list names each diagnostic once, unless it is hidden', () => {
@@ -90,7 +98,7 @@ describe('the verdict', () => {
   ])('for diagnostic levels %j with --fail-on %s is %i', (levels, failOn, code) =>
     expect(
       getDiagnosticsExitCode(
-        levels.map((verdict) => ({ verdict })),
+        levels.map((level) => ({ level })),
         failOn,
       ),
     ).toBe(code),
@@ -100,8 +108,8 @@ describe('the verdict', () => {
     ['ok', 'UNKNOWN logs: text\n', 3],
     ['warning', 'WARN logs (incomplete): text\n', 3],
     ['critical', 'CRIT logs: text\n', 1],
-  ] as const)('for an incomplete result that is otherwise %s agrees with the text', (verdict, text, code) => {
-    const result = toDiagnosticResult('logs', { verdict, isIncomplete: true, summary: 'text', notes: [], data: null });
+  ] as const)('for an incomplete result that is otherwise %s agrees with the text', (level, text, code) => {
+    const result = toDiagnosticResult('logs', { level, isIncomplete: true, headline: 'text', steps: [], data: null });
     expect([formatDiagnosticResult(result), getDiagnosticsExitCode([result])]).toEqual([text, code]);
   });
 });

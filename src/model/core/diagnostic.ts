@@ -1,6 +1,5 @@
 import type { CheckId } from './check-id.ts';
-import type { Level } from './severity.ts';
-import { type CommandStep, formatStep, type Step } from './step.ts';
+import type { Report } from './report.ts';
 
 /** In display order. The ids are separate from the implementations so that --help does not load those. */
 export const diagnosticIds = [
@@ -73,24 +72,11 @@ export type DiagnosticEvent<Data = unknown> =
   | { readonly kind: 'progress'; readonly done: number; readonly total: number; readonly text: string }
   | { readonly kind: 'result'; readonly result: DiagnosticResult<Data> };
 
-/** Logic reads only `verdict`, `isIncomplete` and `data`. The other fields are for display. */
-export type DiagnosticResult<Data = unknown> = {
+/** An incomplete result is never `ok`. */
+export type DiagnosticResult<Data = unknown> = Report & {
   readonly id: string;
-  readonly verdict: Level;
-  /** A member, file or other part of the question was not read. The verdict is then never `ok`. */
-  readonly isIncomplete?: boolean | undefined;
-  readonly summary: string;
-  readonly table?: { readonly columns: readonly string[]; readonly rows: readonly (readonly string[])[] } | undefined;
-  /** Further lines of evidence or advice. */
-  readonly notes: readonly string[];
-  /** The notes that contain a command, in structured form, so that reports can wrap them and keep them pasteable. */
-  readonly commands?: readonly CommandStep[] | undefined;
   /** YAML that is printed verbatim. The rest of the result then becomes comments around it. */
   readonly document?: string | undefined;
   /** The machine-readable result, for callers and -o json. Null if the diagnostic could not run. */
   readonly data: Data | null;
 };
-
-/** Returns the notes, with each command as a step so that it can be printed on its own line. */
-export const listDiagnosticNotes = ({ notes, commands = [] }: DiagnosticResult): Step[] =>
-  notes.map((note) => commands.find((step) => formatStep(step) === note) ?? note);

@@ -1,4 +1,4 @@
-import type { DiagnosticResult } from '../core/diagnostic.ts';
+import type { Verdict } from '../core/report.ts';
 import { getWorstSeverity, type Level, type Severity } from '../core/severity.ts';
 import { areAlarmsHidden, isReconnecting, isUnobservable, seesLeader } from '../sample/access.ts';
 import { awaitsWitness, hasIssue } from '../view/members/member-state.ts';
@@ -104,9 +104,9 @@ const verdicts: Readonly<Record<Severity, ClusterVerdict>> = {
 
 /** The exit code for several diagnostics: 1 if any reaches `failOn`, and 0 only if every result is established. */
 export function getDiagnosticsExitCode(
-  results: readonly Pick<DiagnosticResult, 'verdict' | 'isIncomplete'>[],
+  results: readonly Pick<Verdict, 'level' | 'isIncomplete'>[],
   failOn: FailOn = 'critical',
 ): ExitCode {
-  if (results.some(({ verdict }) => verdict === 'critical' || verdict === failOn)) return 1;
-  return results.some(({ verdict, isIncomplete }) => verdict === 'unknown' || isIncomplete) ? 3 : 0;
+  if (results.some(({ level }) => level === 'critical' || level === failOn)) return 1;
+  return results.some(({ level, isIncomplete }) => level === 'unknown' || isIncomplete) ? 3 : 0;
 }

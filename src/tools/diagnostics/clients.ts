@@ -154,9 +154,11 @@ export const clientsDiagnostic: Diagnostic<ClientsData> = {
     const readers = await scrapeApiReaders(context);
     if (rejected === undefined && readers.length === 0) return concludeUnknown(reason);
     return {
-      verdict: 'unknown',
-      summary: [rejected, summarizeReaders(readers), `connections are unknown: ${reason}`].filter(isPresent).join('; '),
-      notes: [...buildReaderNotes(readers), ...buildRejectionNotes(rejections, view)],
+      level: 'unknown',
+      headline: [rejected, summarizeReaders(readers), `connections are unknown: ${reason}`]
+        .filter(isPresent)
+        .join('; '),
+      steps: [...buildReaderNotes(readers), ...buildRejectionNotes(rejections, view)],
       data: { refused: rejections.counted, readers: toReaderData(readers) },
     };
   },
@@ -186,9 +188,9 @@ function conclude(evidence: ClientEvidence, { view, location, log }: HostContext
     connections === undefined && log.files === undefined && !canSeeProcesses(location.visibility);
   const apiServerGap = summarizeApiServerGap(apiServer);
   return {
-    verdict: isSlowNow ? 'warning' : 'ok',
+    level: isSlowNow ? 'warning' : 'ok',
     isIncomplete: read.lines === 0 || areConnectionsHidden || (missing ?? apiServerGap) !== undefined,
-    summary: [
+    headline: [
       (connections !== undefined || log.files === undefined) && describeConnections(connections, byName.size, location),
       summarizeRejections(rejections, view),
       read.lines === 0 ? explainEmptyLog(read) : summarizeSlowRequests(byClient, byResource),
@@ -213,7 +215,7 @@ function conclude(evidence: ClientEvidence, { view, location, log }: HostContext
           slow?.mostly ?? '',
         ]),
     },
-    notes: [
+    steps: [
       ...buildLogGapNotes(read),
       byName.size > 0 &&
         !canSeeProcesses(location.visibility) &&

@@ -25,9 +25,9 @@ function conclude(plan: DefragPlan): Conclusion<DefragPlan> {
   const freedBytes = sumBy(steps, (step) => step.returnsBytes);
   const hasMembers = steps.length + skipped.length > 0;
   return {
-    verdict: decideVerdict(hasMembers, steps.length > 0 || warnings.length > 0),
+    level: decideVerdict(hasMembers, steps.length > 0 || warnings.length > 0),
     isIncomplete: skipped.some(({ sizeBytes, inUseBytes }) => sizeBytes === undefined || inUseBytes === undefined),
-    summary:
+    headline:
       steps.length > 0
         ? `${steps.length} of ${steps.length + skipped.length} members would benefit, freeing ${formatBytes(freedBytes)}`
         : 'no member needs defragmentation',
@@ -52,7 +52,7 @@ function conclude(plan: DefragPlan): Conclusion<DefragPlan> {
         ]),
       ],
     },
-    notes: [
+    steps: [
       ...warnings,
       steps.length > 0 &&
         "Defragment one member at a time, and wait until each has caught up. A member's clients are blocked meanwhile.",

@@ -10,7 +10,7 @@ import type {
   DiagnosticResult,
   LoadSize,
 } from '../../model/core/diagnostic.ts';
-import { formatStep, isPresent, type Optional, type Step } from '../../model/core/step.ts';
+import { isPresent, type Optional, type Step } from '../../model/core/step.ts';
 import type { CheckThresholds } from '../../model/metrics/thresholds.ts';
 import type { ClusterView } from '../../model/view/view.ts';
 import type { Progress } from '../../system/progress.ts';
@@ -53,13 +53,13 @@ export type HostContext = HostInput & Pick<DiagnosticContext, 'confirmed' | 'sig
 
 export type LoadOptions = { readonly size?: LoadSize | undefined; readonly seconds?: number | undefined };
 
-/** Notes can be conditional (`condition && note`); the unmet ones are dropped. */
-export type Conclusion<Data> = Omit<DiagnosticResult<Data>, 'id' | 'notes' | 'commands'> & {
-  readonly notes: readonly Optional<Step>[];
+/** Steps can be conditional (`condition && step`); the unmet ones are dropped. */
+export type Conclusion<Data> = Omit<DiagnosticResult<Data>, 'id' | 'steps'> & {
+  readonly steps: readonly Optional<Step>[];
 };
 
-export function concludeUnknown(summary: string): Omit<DiagnosticResult<never>, 'id'> {
-  return { verdict: 'unknown', summary, notes: [], data: null };
+export function concludeUnknown(headline: string): Omit<DiagnosticResult<never>, 'id'> {
+  return { level: 'unknown', headline, steps: [], data: null };
 }
 
 /** Returns undefined if canceled. A quick diagnostic reports no progress and returns a plain promise. */
@@ -77,16 +77,13 @@ export async function* streamEvents<Data>(
 
 /** An incomplete result is not OK, because the part that was not read can have a problem. */
 export function toDiagnosticResult<Data>(id: string, conclusion: Conclusion<Data>): DiagnosticResult<Data> {
-  const { verdict, isIncomplete, ...details } = conclusion;
-  const notes = conclusion.notes.filter(isPresent);
-  const commands = notes.filter((note) => typeof note !== 'string');
+  const { level, isIncomplete, steps, ...details } = conclusion;
   return {
     id,
-    verdict: isIncomplete && verdict === 'ok' ? 'unknown' : verdict,
+    level: isIncomplete && level === 'ok' ? 'unknown' : level,
     ...(isIncomplete && { isIncomplete }),
     ...details,
-    notes: notes.map(formatStep),
-    ...(commands.length > 0 && { commands }),
+    steps: steps.filter(isPresent),
   };
 }
 

@@ -15,6 +15,7 @@ import type { DiskWriter } from '../../etcd/host/disk-writers.ts';
 import { findWalDevice, watchWalDiskWriters } from '../../etcd/host/wal-device.ts';
 import { toDataLocation } from '../../etcd/wal/local-connection.ts';
 import { findWalOwner } from '../../etcd/wal/wal-files.ts';
+import type { ReportTable } from '../../model/core/report.ts';
 import { isBreached, type Level, levelRank } from '../../model/core/severity.ts';
 import { isPresent } from '../../model/core/step.ts';
 import { withLevel } from '../../model/metrics/read-metric.ts';
@@ -131,14 +132,14 @@ export function concludeDisk(evidence: DiskEvidence): Conclusion<DiskData> {
     thresholds?.warning === undefined ? '' : ` (etcd needs less than ${formatSeconds(thresholds.warning)})`;
   const measured = fsync?.text ?? describeWrite(device, latency);
   return {
-    verdict: level,
+    level,
     isIncomplete,
-    summary:
+    headline:
       measured === undefined
         ? `nothing was written to ${device.label} in ${Math.round(seconds)} s`
         : `${measured}${isSlow ? requirement : ''}; ${competitorText ?? noCompetitor}`,
     table: toWriterTable(writers, formatRate),
-    notes: [
+    steps: [
       `etcd's ${dataDisk === undefined ? 'data' : 'WAL'} is in ${dataDir}, on ${device.label}.`,
       ...layers.map(describeLayer),
       fsync && fasterDeviceNote,
@@ -175,10 +176,7 @@ const hasUnreadProcesses = ({ hiddenProcesses, deniedProcesses }: DiskEvidence):
 const describeWrite = ({ label }: BlockDevice, seconds: number | undefined): string | undefined =>
   seconds === undefined ? undefined : `a write to ${label} takes ${formatSeconds(seconds)}`;
 
-const toWriterTable = (
-  writers: readonly DiskWriter[],
-  formatRate: (bytes: number) => string,
-): Conclusion<DiskData>['table'] => ({
+const toWriterTable = (writers: readonly DiskWriter[], formatRate: (bytes: number) => string): ReportTable => ({
   columns: ['PROCESS', 'PID', 'WRITES', 'SAME DISK', 'FILE'],
   rows: writers.map(({ name, pid, bytes, isEtcd, onSameDisk, file }) => [
     isEtcd && name !== 'etcd' ? `${name} (etcd)` : name,

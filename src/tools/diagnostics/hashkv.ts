@@ -45,7 +45,7 @@ export const hashKvDiagnostic: MemberDiagnostic<HashKvData> = {
       .filter(({ role }) => role === 'unstarted')
       .map((member) => ({ member, value: { error: 'it was added but never started', isDenied: false } }));
     const conclusion = conclude(revision, [...hashes, ...unstarted], context);
-    const checked = conclusion.verdict === 'ok' ? checkRevisions(conclusion, revisions, context.view) : conclusion;
+    const checked = conclusion.level === 'ok' ? checkRevisions(conclusion, revisions, context.view) : conclusion;
     return addUncalledMembers(checked, voterView);
   },
 };
@@ -67,12 +67,12 @@ function checkRevisions(
   }
   return {
     ...conclusion,
-    verdict: 'warning',
+    level: 'warning',
     // The revisions after the lowest one were not compared.
     isIncomplete: true,
-    summary: `members are at different revisions although the CORRUPT alarm blocks all writes: ${sides.join(' vs ')}`,
-    notes: [
-      ...conclusion.notes,
+    headline: `members are at different revisions although the CORRUPT alarm blocks all writes: ${sides.join(' vs ')}`,
+    steps: [
+      ...conclusion.steps,
       'If a member has just joined, run this again after it has caught up. A member that stays behind has lost writes.',
     ],
   };
@@ -80,9 +80,9 @@ function checkRevisions(
 
 function concludeUnreachable(results: readonly MemberResult<CallResult<bigint>>[]): Conclusion<HashKvData> {
   return {
-    verdict: 'unknown',
-    summary: 'no voter reported its revision',
-    notes: results.map(({ member, value }) => `${member.label}: ${value.error ?? ''}`),
+    level: 'unknown',
+    headline: 'no voter reported its revision',
+    steps: results.map(({ member, value }) => `${member.label}: ${value.error ?? ''}`),
     data: { revision: null, members: [] },
   };
 }
@@ -96,14 +96,14 @@ function conclude(
   const failed = results.filter(({ value }) => value.error !== undefined);
   const mismatched = groups.filter((group) => group.length > 1);
   return {
-    verdict: mismatched.length > 0 ? 'critical' : 'ok',
+    level: mismatched.length > 0 ? 'critical' : 'ok',
     isIncomplete: failed.length > 0 || groups.length > 1,
-    summary: summarize(revision, mismatched, groups, failed),
+    headline: summarize(revision, mismatched, groups, failed),
     table: {
       columns: ['MEMBER', 'HASH', 'REVISION', 'COMPACTED'],
       rows: results.map(toRow),
     },
-    notes: [
+    steps: [
       ...failed.map(({ member, value }) => `${member.label}: ${value.error ?? ''}`),
       groups.length > 1 &&
         'Hashes are comparable only at the same revision, and after the same compaction. Run this again.',

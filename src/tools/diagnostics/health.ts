@@ -74,8 +74,8 @@ function conclude(results: readonly MemberResult<MemberHealth>[], { view }: Diag
   const unhealthy = withProblems.filter((result) => !rejecting.includes(result));
   const reached = results.filter(({ value }) => value.errors !== undefined || value.serializable.value !== undefined);
   return {
-    verdict: decideVerdict(reached.length, unhealthy.length, rejecting.length, unstarted.length),
-    summary: summarize(
+    level: decideVerdict(reached.length, unhealthy.length, rejecting.length, unstarted.length),
+    headline: summarize(
       results,
       view.members.length + (view.unpolled?.length ?? 0) - unstarted.length,
       reached.length,
@@ -93,7 +93,7 @@ function conclude(results: readonly MemberResult<MemberHealth>[], { view }: Diag
         value.errors?.map((text) => formatStatusError(text, view.members)).join('; ') || '-',
       ]),
     },
-    notes: [
+    steps: [
       ...withProblems.flatMap(({ member, value }) =>
         listProblems(value, view.members).map((text) => `${member.label}: ${text}`),
       ),

@@ -34,6 +34,7 @@ import { adviseOnStop } from '../../logs/stops.ts';
 import { adviseReplacement } from '../../model/causes/members/join-steps.ts';
 import { createCommands } from '../../model/commands/commands.ts';
 import { formatLogAdvice } from '../../model/commands/log-advice.ts';
+import type { Verdict } from '../../model/core/report.ts';
 import { isBreached } from '../../model/core/severity.ts';
 import { addRemark, isPresent, type Step, toShortStep } from '../../model/core/step.ts';
 import type { KnownLatency } from '../../model/summary/usual-lines.ts';
@@ -61,8 +62,8 @@ const maxLabelLength = 22;
 
 /** SIGKILL and power loss leave no log line. */
 const unexplained = {
-  verdict: 'unknown',
-  summary: 'etcd is unreachable, and its log does not show why: it was possibly killed',
+  level: 'unknown',
+  headline: 'etcd is unreachable, and its log does not show why: it was possibly killed',
 } as const;
 
 /** A log alone cannot show that there is no alarm. */
@@ -121,8 +122,8 @@ export const logsDiagnostic: Diagnostic<LogsData> = {
     const isLive =
       isLogFromCluster(evidence.read, context.view, context.log) &&
       context.view?.members.some(({ sample }) => sample.status);
-    if (result.verdict !== 'ok' || isLive || saved?.hasAlarmList) return result;
-    return { ...result, notes: [alarmsNotChecked, ...result.notes] };
+    if (result.level !== 'ok' || isLive || saved?.hasAlarmList) return result;
+    return { ...result, steps: [alarmsNotChecked, ...result.steps] };
   },
 };
 
@@ -132,21 +133,21 @@ function withSavedOutput(
   saved: SavedOutputResult,
   paths: readonly string[],
 ): Conclusion<LogsData> {
-  const { verdict, summary, notes } = conclusion;
-  const note = {
+  const { level, headline, steps } = conclusion;
+  const step = {
     where: `for a report on the saved output in ${joinFirstFew(saved.files, 3)}`,
     command: `etcdoc inspect ${paths.map(quoteShellArg).join(' ')}`,
   };
-  if (!isBreached(saved.level)) return { ...conclusion, notes: [...notes, note] };
-  const isWorse = verdict !== 'critical' && verdict !== saved.level;
+  if (!isBreached(saved.level)) return { ...conclusion, steps: [...steps, step] };
+  const isWorse = level !== 'critical' && level !== saved.level;
   return isWorse
     ? {
         ...conclusion,
-        verdict: saved.level,
-        summary: `saved output: ${saved.headline}; log: ${summary}`,
-        notes: [note, ...notes],
+        level: saved.level,
+        headline: `saved output: ${saved.headline}; log: ${headline}`,
+        steps: [step, ...steps],
       }
-    : { ...conclusion, summary: `${summary}; saved output: ${saved.headline}`, notes: [...notes, note] };
+    : { ...conclusion, headline: `${headline}; saved output: ${saved.headline}`, steps: [...steps, step] };
 }
 
 /** `recorded` is the latency of a cluster that is not queried. */
@@ -168,7 +169,7 @@ export function concludeLogs(evidence: LogEvidence, context: HostInput, recorded
   const apiServerGap = summarizeApiServerGap(apiServer);
   const hasGap = read.lines === 0 || (summarizeLogGaps(read) ?? evidence.doubt ?? apiServerGap) !== undefined;
   const contradictions = findContradictions(listLogClaims(evidence));
-  const { verdict, summary } = withContradiction(
+  const { level, headline } = withContradiction(
     isSilentlyDown ? addUnexplainedExit(assessment) : assessment,
     contradictions[0],
   );
@@ -202,9 +203,9 @@ export function concludeLogs(evidence: LogEvidence, context: HostInput, recorded
     ];
   };
   return {
-    verdict,
+    level,
     isIncomplete: hasGap || isSilentlyDown,
-    summary: [summary, apiServerGap].filter(isPresent).join('; ') + describeLastExit(exits.at(-1)),
+    headline: [headline, apiServerGap].filter(isPresent).join('; ') + describeLastExit(exits.at(-1)),
     table: {
       columns: ['MESSAGE', 'COUNT', 'FIRST', 'LAST', 'LONGEST'],
       rows: shown.flatMap((row) => [
@@ -214,7 +215,7 @@ export function concludeLogs(evidence: LogEvidence, context: HostInput, recorded
           .map((stats) => toCells(`  on ${stats.label}`, stats)),
       ]),
     },
-    notes: [
+    steps: [
       ...buildLogGapNotes(read),
       describeTimeJump(read, (jump) => hasProblemSince(rows, jump.from) && isUnexplainedSilence(jump, members)),
       ...contradictions.flatMap(({ steps = [] }) => steps),
@@ -255,20 +256,18 @@ export function concludeLogs(evidence: LogEvidence, context: HostInput, recorded
 const hasProblemSince = (rows: readonly LogSummaryRow[], at: number): boolean =>
   rows.some(({ severity, last }) => severity !== 'info' && isNearLogEnd(last, at));
 
-type Assessment = Pick<Conclusion<LogsData>, 'verdict' | 'summary'>;
-
-function addUnexplainedExit({ verdict, summary }: Assessment): Assessment {
-  if (verdict === 'ok') return unexplained;
-  return { verdict, summary: verdict === 'warning' ? `${summary}; ${unexplained.summary}` : summary };
+function addUnexplainedExit({ level, headline }: Verdict): Verdict {
+  if (level === 'ok') return unexplained;
+  return { level, headline: level === 'warning' ? `${headline}; ${unexplained.headline}` : headline };
 }
 
 /** A contradiction comes first, unless the log has a worse problem. */
-function withContradiction({ verdict, summary }: Assessment, contradiction: Contradiction | undefined): Assessment {
-  if (contradiction === undefined) return { verdict, summary };
+function withContradiction({ level, headline }: Verdict, contradiction: Contradiction | undefined): Verdict {
+  if (contradiction === undefined) return { level, headline };
   const text = contradiction.text;
-  if (verdict === 'critical') return { verdict, summary: `${summary}; ${text}` };
+  if (level === 'critical') return { level, headline: `${headline}; ${text}` };
   const severity = contradiction.severity === 'critical' ? 'critical' : 'warning';
-  return { verdict: severity, summary: verdict === 'ok' ? text : `${text}; ${summary}` };
+  return { level: severity, headline: level === 'ok' ? text : `${text}; ${headline}` };
 }
 
 function describeExitSources({ location }: HostInput, isExitMissing: boolean): string | false {

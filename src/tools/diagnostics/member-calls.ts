@@ -42,9 +42,9 @@ export function addUncalledMembers<Data>(
   conclusion: Conclusion<Data>,
   view: DiagnosticContext['view'],
 ): Conclusion<Data> {
-  const { summary, notes } = conclusion;
+  const { headline, steps } = conclusion;
   if (!areMembersKnown(view) || hasOnlyLearners(view))
-    return { ...conclusion, isIncomplete: true, summary: `${summary}; no voter returned the member list` };
+    return { ...conclusion, isIncomplete: true, headline: `${headline}; no voter returned the member list` };
   const hidden = listOutOfReach(view.members);
   const unpolled = listUnqueriedVoters(view);
   const labels = [...hidden.map(({ label }) => label), ...unpolled.map(getMemberLabel)];
@@ -52,9 +52,9 @@ export function addUncalledMembers<Data>(
   return {
     ...conclusion,
     isIncomplete: true,
-    summary: `${summary}; not queried: ${labels.join(', ')}`,
-    notes: [
-      ...notes,
+    headline: `${headline}; not queried: ${labels.join(', ')}`,
+    steps: [
+      ...steps,
       hidden.length > 0 && `${explainOutOfReach(hidden)}.`,
       unpolled.length > 0 && `${describeUnqueriedVoters(view)}.`,
     ],
@@ -119,7 +119,9 @@ export async function* callAnyMember<T>(
 
 /** Marks a conclusion as incomplete if there is a doubt about its source. */
 export const addDoubt = <Data>(conclusion: Conclusion<Data>, doubt: string | undefined): Conclusion<Data> =>
-  doubt === undefined ? conclusion : { ...conclusion, isIncomplete: true, summary: `${conclusion.summary}; ${doubt}` };
+  doubt === undefined
+    ? conclusion
+    : { ...conclusion, isIncomplete: true, headline: `${conclusion.headline}; ${doubt}` };
 
 export const describeStaleMember = ({ label }: MemberView): string =>
   `no leader has confirmed that ${label} has the newest data`;

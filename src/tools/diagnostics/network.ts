@@ -102,9 +102,9 @@ function conclude(results: readonly RttResult[], view: ClusterView): Conclusion<
   const slowest = [...links, ...listPeerLinks(view, members)].toSorted((a, b) => b.seconds - a.seconds)[0];
   const failed = results.filter(({ value }) => value.error !== undefined);
   return {
-    verdict: decideVerdict(results, view, links),
+    level: decideVerdict(results, view, links),
     isIncomplete: failed.some(({ value }) => value.isDenied) || (slowest === undefined && members.length > 1),
-    summary: summarize(results, failed, slowest),
+    headline: summarize(results, failed, slowest),
     table: {
       columns: ['MEMBER', 'MIN', 'MEDIAN', 'MAX', 'LEADER', ...members.map((member) => `>${member.label}`)],
       rows: results.map(({ member, value }) => [
@@ -114,7 +114,7 @@ function conclude(results: readonly RttResult[], view: ClusterView): Conclusion<
         ...members.map((peer) => (peer.id === member.id ? '' : toCell(view.rtt[member.id]?.[peer.id]?.value))),
       ]),
     },
-    notes: [
+    steps: [
       `MIN, MEDIAN and MAX are from ${statusCalls} Status calls from this host. LEADER is the current RTT between the member and the leader; for the leader, it is the RTT to the nearest quorum.`,
       '>NAME is the RTT that the member last recorded for that peer. It records one every 30 seconds, so use --window 35 to see it.',
       ...failed.map(({ member, value }) => `${member.label}: ${value.error}`),

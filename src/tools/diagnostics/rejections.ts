@@ -53,7 +53,7 @@ export function summarizeRejections({ counted, logged }: Rejections, view?: Clus
   return `${formatTotal(counted)} since the members started${calls > maxOwnCalls + 0.5 ? `, ${formatPerSecond(perSecond)} now` : ''}`;
 }
 
-export function buildRejectionNotes({ counted, logged }: Rejections, view?: ClusterView): Conclusion<never>['notes'] {
+export function buildRejectionNotes({ counted, logged }: Rejections, view?: ClusterView): Conclusion<never>['steps'] {
   const hasUsers = view !== undefined && evaluateConditions(view).users !== false;
   const leases = (view && countActiveLeases(view.members)) ?? 0;
   const hasMetrics = view?.members.some(({ sample }) => sample.metrics) ?? false;

@@ -167,9 +167,9 @@ function conclude({ writes, source, hasRejected = false, isCutShort }: Observati
   const shown = ranked.slice(0, maxRows);
   const unlistedRate = sumBy([others, ...ranked.slice(maxRows)], ({ writesPerSecond }) => writesPerSecond);
   return {
-    verdict: seconds > 0 ? 'ok' : 'unknown',
+    level: seconds > 0 ? 'ok' : 'unknown',
     isIncomplete: isCutShort,
-    summary:
+    headline:
       first === undefined
         ? `no writes in ${Math.round(seconds)} s`
         : `${formatPerSecond(total.writesPerSecond)} ${hasRejected ? 'attempted ' : ''}writes, ${formatRatio(first.share)} of them ${describeWriteTarget(first)}${first.writer === undefined ? '' : ` by ${first.writer}`}`,
@@ -183,7 +183,7 @@ function conclude({ writes, source, hasRejected = false, isCutShort }: Observati
         formatBytes(entry.bytesPerSecond * 60),
       ]),
     },
-    notes: [
+    steps: [
       isCutShort &&
         `The watch stopped early at its limit of ${formatBytes(maxWatchBytes)}. Run this on a member's host.`,
       hasRejected &&

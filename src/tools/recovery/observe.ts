@@ -132,22 +132,22 @@ async function readBackupHistory({ argument, path, databasePath, isPacked }: Dat
 }
 
 export async function compareMemberHashes(input: DiagnosticInput, signal: AbortSignal): Promise<HashComparison> {
-  const { verdict, summary, data } = await collectDiagnosticResult(hashKvDiagnostic, input, signal);
+  const { level, headline, data } = await collectDiagnosticResult(hashKvDiagnostic, input, signal);
   const hashes = data?.members.filter((member) => 'hash' in member) ?? [];
   const areComparable = new Set(hashes.map(({ compactRevision }) => compactRevision)).size === 1;
   const byMember = new Map(areComparable ? hashes.map(({ member, hash }) => [member, hash]) : []);
   const hidden = (input.view?.members ?? []).filter(({ sample }) => hasPrivatePort(sample) && isWitnessed(sample));
-  const isComplete = verdict === 'unknown' && hashes.length > 0 && hashes.length === data?.members.length;
+  const isComplete = level === 'unknown' && hashes.length > 0 && hashes.length === data?.members.length;
   return {
-    level: verdict,
-    summary,
+    level,
+    headline,
     byMember,
     ...(hidden.length > 0 && isComplete && { obstacle: explainOutOfReach(hidden) }),
   };
 }
 
-/** Returns the path of the newest intact backup, and the diagnostic's summary. */
+/** Returns the path of the newest intact backup, and the diagnostic's headline. */
 export async function searchBackups(input: DiagnosticInput, signal: AbortSignal) {
-  const { summary, data } = await collectDiagnosticResult(backupDiagnostic, input, signal);
-  return { summary, path: data?.newest ?? data?.snapshots.find(({ state }) => state === 'whole')?.path };
+  const { headline, data } = await collectDiagnosticResult(backupDiagnostic, input, signal);
+  return { summary: headline, path: data?.newest ?? data?.snapshots.find(({ state }) => state === 'whole')?.path };
 }

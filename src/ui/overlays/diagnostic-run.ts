@@ -1,4 +1,4 @@
-import { type DiagnosticEvent, type DiagnosticResult, listDiagnosticNotes } from '../../model/core/diagnostic.ts';
+import type { DiagnosticEvent, DiagnosticResult } from '../../model/core/diagnostic.ts';
 import { severityLabels } from '../../model/core/severity.ts';
 import { shortenNamesInResult, shortenNamesInText } from '../../model/view/short-names.ts';
 import { fitText, measureWidth } from '../../text/width.ts';
@@ -58,7 +58,7 @@ function watchDiagnostic({ host, update, notify }: WatchTools, { id }: Diagnosti
     onEvent(event, isCanceled) {
       if (!isCanceled) updateRun(({ events }) => ({ events: [...events, event] }));
       // A canceled diagnostic has a result only if its cleanup left something behind.
-      else if (event.kind === 'result') notify(event.result.summary, 'warning');
+      else if (event.kind === 'result') notify(event.result.headline, 'warning');
     },
     onError: (text, isCanceled) => !isCanceled && notify(text, 'warning'),
     onEnd: (isCanceled) => !isCanceled && updateRun(() => ({ running: false })),
@@ -138,16 +138,14 @@ function formatBar(done: number, total: number): string {
 }
 
 function drawResult(result: DiagnosticResult, { columns, display, view }: OverlayProps): Line[] {
-  const label = severityLabels[result.verdict];
-  const tone = result.verdict === 'unknown' ? 'warning' : result.verdict;
+  const label = severityLabels[result.level];
+  const tone = result.level === 'unknown' ? 'warning' : result.level;
   const format = (text: string) => sanitize(shortenNamesInText(text, view), display);
   return [
-    ...drawText(format(result.summary), columns, 'plain', [span(label, tone), span('  ')]),
+    ...drawText(format(result.headline), columns, 'plain', [span(label, tone), span('  ')]),
     row(columns, []),
     ...(result.table ? drawTable(result.table, columns, format) : []),
-    ...shortenNamesInResult(listDiagnosticNotes(result), view).flatMap((note) =>
-      drawSteps([note], '- ', { columns, display }),
-    ),
+    ...shortenNamesInResult(result.steps, view).flatMap((note) => drawSteps([note], '- ', { columns, display })),
   ];
 }
 

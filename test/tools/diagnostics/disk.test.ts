@@ -39,8 +39,8 @@ const conclude = (change: Partial<DiskEvidence>) =>
 
 test('names the process writing to a slow disk', () => {
   expect(conclude({})).toMatchObject({
-    verdict: 'warning',
-    summary: 'a write to sda2 takes 30 ms (etcd needs less than 10 ms); backup (pid 11) writes 60M/s',
+    level: 'warning',
+    headline: 'a write to sda2 takes 30 ms (etcd needs less than 10 ms); backup (pid 11) writes 60M/s',
   });
 });
 
@@ -48,14 +48,14 @@ test("is not OK on a fast device while etcd's own fsyncs are slow", () => {
   const layers = [{ label: 'sda2', ...busy, writeSeconds: 0.002 }];
   const view = simulateView(20, (at) => ({ a: { page: makeSlowPage(at, 0.512, 0.512) } }));
   expect(conclude({ layers, view, memberId: toMemberId('a') })).toMatchObject({
-    verdict: expect.stringMatching(/warning|critical/),
-    summary: expect.stringMatching(/^etcd's fsync p99 is 5\d\d ms .*; backup \(pid 11\) writes 60M\/s$/),
+    level: expect.stringMatching(/warning|critical/),
+    headline: expect.stringMatching(/^etcd's fsync p99 is 5\d\d ms .*; backup \(pid 11\) writes 60M\/s$/),
   });
-  expect(conclude({ layers, view, memberId: toMemberId('b') }).verdict).toBe('ok');
+  expect(conclude({ layers, view, memberId: toMemberId('b') }).level).toBe('ok');
 });
 
 test('does not call the cluster healthy beside a slow disk', () => {
-  expect(conclude({ view: makeHealthyView() }).notes).not.toContainEqual(expect.stringMatching(/^Now: /));
+  expect(conclude({ view: makeHealthyView() }).steps).not.toContainEqual(expect.stringMatching(/^Now: /));
 });
 
 test.each([{ deniedProcesses: 3 }, { hiddenProcesses: 'this pod cannot see them' }])(
@@ -63,36 +63,36 @@ test.each([{ deniedProcesses: 3 }, { hiddenProcesses: 'this pod cannot see them'
   (change) =>
     expect(conclude({ writers: [etcd], ...change })).toMatchObject({
       isIncomplete: true,
-      summary: expect.stringContaining('other writers are unknown'),
+      headline: expect.stringContaining('other writers are unknown'),
     }),
 );
 
 test('does not blame writers to another disk', () => {
-  const { summary, notes } = conclude({ writers: [{ ...backup, onSameDisk: false }, etcd] });
-  expect(summary).toMatch(/; no other process writes much to it$/);
-  expect(notes).toContainEqual(expect.stringMatching(/^No other process writes much, so the disk itself is slow/));
+  const { headline, steps } = conclude({ writers: [{ ...backup, onSameDisk: false }, etcd] });
+  expect(headline).toMatch(/; no other process writes much to it$/);
+  expect(steps).toContainEqual(expect.stringMatching(/^No other process writes much, so the disk itself is slow/));
 });
 
 test('assesses a dedicated WAL disk and also reports the data disk', () => {
   const dataDisk = { note: 'This is the disk of the WAL.', layers: [{ label: 'sdb', ...busy }] };
-  const { summary, notes } = conclude({ dataDir: '/fast/wal', dataDisk });
-  expect(summary).toMatch(/^a write to sda2 takes 30 ms/);
-  expect(notes[0]).toBe("etcd's WAL is in /fast/wal, on sda2.");
-  expect(notes).toContain(dataDisk.note);
-  expect(notes).toContainEqual(expect.stringMatching(/^sdb: 300 writes\/s/));
+  const { headline, steps } = conclude({ dataDir: '/fast/wal', dataDisk });
+  expect(headline).toMatch(/^a write to sda2 takes 30 ms/);
+  expect(steps[0]).toBe("etcd's WAL is in /fast/wal, on sda2.");
+  expect(steps).toContain(dataDisk.note);
+  expect(steps).toContainEqual(expect.stringMatching(/^sdb: 300 writes\/s/));
 });
 
 test('does not report a disk without writes as fast', () => {
   const layers = [{ label: 'sda2', ...busy, writesPerSecond: 0 }];
   expect(conclude({ layers, writers: [] })).toMatchObject({
-    verdict: 'unknown',
-    summary: 'nothing was written to sda2 in 5 s',
+    level: 'unknown',
+    headline: 'nothing was written to sda2 in 5 s',
   });
 });
 
 test('uses configured thresholds', () => {
   const view = { ...makeHealthyView(), levelOverrides: { walFsyncP99: { warning: 0.05 } } };
-  expect(conclude({ view }).verdict).toBe('ok');
+  expect(conclude({ view }).level).toBe('ok');
 });
 
 test('converts kernel counters to latencies and rates', () => {

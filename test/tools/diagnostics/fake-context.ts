@@ -4,6 +4,7 @@ import { EtcdError } from '../../../src/etcd/transport/etcd-error.ts';
 import type { EtcdClient } from '../../../src/etcd/transport/grpc/etcd-client.ts';
 import type { DiagnosticEvent, DiagnosticResult } from '../../../src/model/core/diagnostic.ts';
 import type { ClusterView } from '../../../src/model/view/view.ts';
+import { toDiagnosticJson } from '../../../src/report/diagnostic-report.ts';
 import {
   type Diagnostic,
   type HostContext,
@@ -61,18 +62,28 @@ export function makeFakeContext(view: ClusterView, members: Readonly<Record<stri
   };
 }
 
-/** Runs a diagnostic to completion, and returns its progress events and its result, if any. */
+/** An entry of `results` in `diagnose -o json`. */
+export type DiagnosticJson = ReturnType<typeof toDiagnosticJson>;
+
+type CompletedRun = {
+  readonly progress: DiagnosticEvent[];
+  readonly report: DiagnosticResult | undefined;
+  /** The report as scripts receive it. */
+  readonly result: DiagnosticJson | undefined;
+};
+
+/** Runs a diagnostic to completion, and returns its progress events and its report, if any. */
 export async function runToCompletion(
   diagnostic: Diagnostic,
   context: WritingContext & HostContext,
-): Promise<{ readonly progress: DiagnosticEvent[]; readonly result: DiagnosticResult | undefined }> {
+): Promise<CompletedRun> {
   const progress: DiagnosticEvent[] = [];
-  let result: DiagnosticResult | undefined;
+  let report: DiagnosticResult | undefined;
   for await (const event of streamEvents(diagnostic, diagnostic.run(context))) {
-    if (event.kind === 'result') result = event.result;
+    if (event.kind === 'result') report = event.result;
     else progress.push(event);
   }
-  return { progress, result };
+  return { progress, report, result: report && toDiagnosticJson(report) };
 }
 
 function createFakeClient(member: FakeMember, hashedRevisions: bigint[]): EtcdClient {

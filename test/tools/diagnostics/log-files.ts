@@ -4,10 +4,9 @@ import { dirname, join } from 'node:path';
 import { expect, onTestFinished } from 'vitest';
 import { makeHealthyView } from '../../../lab/samples/views.ts';
 import type { LogSelection } from '../../../src/logs/sources/log-selection.ts';
-import type { DiagnosticResult } from '../../../src/model/core/diagnostic.ts';
 import type { Diagnostic } from '../../../src/tools/diagnostics/diagnostic.ts';
 import { logsDiagnostic } from '../../../src/tools/diagnostics/logs.ts';
-import { makeFakeContext, runToCompletion } from './fake-context.ts';
+import { type DiagnosticJson, makeFakeContext, runToCompletion } from './fake-context.ts';
 
 /** Returns the ISO time `seconds` after the start of the test logs, which is a fixed date in the past. */
 export const toLogTime = (seconds: number): string => new Date(Date.UTC(2025, 2, 4, 10) + seconds * 1000).toISOString();
@@ -47,5 +46,5 @@ export async function diagnoseLogs(
   const paths = (log.files ?? ['']).map((name) => join(directory, name));
   const context = { ...makeFakeContext(makeHealthyView()), log: { ...log, files: paths, isClusterImplicit: true } };
   const { result = expect.fail('no result') } = await runToCompletion(diagnostic, context);
-  return JSON.parse(JSON.stringify(result).replaceAll(`${directory}/`, '')) as DiagnosticResult;
+  return JSON.parse(JSON.stringify(result).replaceAll(`${directory}/`, '')) as DiagnosticJson;
 }

@@ -6,6 +6,7 @@ import { writeHostFile } from '../../../lab/hosts/write-host.ts';
 import { makeHealthyView } from '../../../lab/samples/views.ts';
 import type { EtcdLocation } from '../../../src/etcd/discovery/etcd-location.ts';
 import type { LocalConnection } from '../../../src/etcd/wal/local-connection.ts';
+import { formatStep, isPresent } from '../../../src/model/core/step.ts';
 import { backupDiagnostic } from '../../../src/tools/diagnostics/backup/backup.ts';
 import { clientsDiagnostic } from '../../../src/tools/diagnostics/clients.ts';
 import type { Diagnostic } from '../../../src/tools/diagnostics/diagnostic.ts';
@@ -74,9 +75,9 @@ describe('in a pod', () => {
     const device = { name: 'sda', label: 'sda', lowerDevices: [] };
     const layer = { label: 'sda', writesPerSecond: 9, bytesPerSecond: 9, writeSeconds: 1, queue: 1, busy: 1 };
     const evidence = { dataDir: '/d', device, seconds: 5, layers: [layer], writers: [], deniedProcesses: 0, view };
-    const { summary, notes } = concludeDisk({ ...evidence, hiddenProcesses: 'not visible' });
-    expect(summary).toMatch(/other writers are unknown$/);
-    expect(notes.join()).not.toContain('the disk itself is slow');
+    const { headline, steps } = concludeDisk({ ...evidence, hiddenProcesses: 'not visible' });
+    expect(headline).toMatch(/other writers are unknown$/);
+    expect(steps.filter(isPresent).map(formatStep).join()).not.toContain('the disk itself is slow');
   });
 });
 

@@ -13,7 +13,7 @@ test('answers at once with the writers that the screen already shows', async () 
   const context = { view: monitor.latest, confirmed: false } as DiagnosticContext;
   expect(await (writersDiagnostic.run(context) as AsyncGenerator).next()).toMatchObject({
     done: true,
-    value: { verdict: 'ok', data: { writers: monitor.latest?.writes?.writers } },
+    value: { level: 'ok', data: { writers: monitor.latest?.writes?.writers } },
   });
 });
 
@@ -25,7 +25,7 @@ test('accounts for the writers and namespaces that the table leaves out', async 
   const context = { view: { writes, members: [] }, confirmed: false } as unknown as DiagnosticContext;
   const { value } = await (writersDiagnostic.run(context) as AsyncGenerator).next();
   expect(value.table.rows).toHaveLength(20);
-  expect(value.notes).toContain('Others write 6/s.');
+  expect(value.steps).toContain('Others write 6/s.');
   expect(value.table.rows[0]).toContain('kind-0 in 1 or more namespaces');
 });
 
@@ -34,5 +34,5 @@ test('does not take the WAL of a member that is down for an idle cluster', async
   const writes = sumWrites([{ seconds: 10, writers: [], others: { puts: 0, deletes: 0, bytes: 0 } }]);
   const context = { view: { ...view, writes: { ...writes, memberId: toMemberId('a') } }, confirmed: false };
   const { value } = await (writersDiagnostic.run(context as unknown as DiagnosticContext) as AsyncGenerator).next();
-  expect(value).toMatchObject({ isIncomplete: true, summary: expect.stringContaining('no leader has confirmed') });
+  expect(value).toMatchObject({ isIncomplete: true, headline: expect.stringContaining('no leader has confirmed') });
 });

@@ -6,8 +6,8 @@ import { drawOverlay } from './fixtures.ts';
 
 const result: DiagnosticResult = {
   id: 'hashkv',
-  verdict: 'critical',
-  summary:
+  level: 'critical',
+  headline:
     'The members do not hold the same content: cp-3 differs from the others at revision 8412771, and that does not mend itself.',
   table: {
     columns: ['member', 'revision', 'hash'],
@@ -17,7 +17,7 @@ const result: DiagnosticResult = {
       ['cp-3', '8412771', '77c0b2'],
     ],
   },
-  notes: ['Take a snapshot of cp-1 before anything else.'],
+  steps: ['Take a snapshot of cp-1 before anything else.'],
   data: {},
 };
 
@@ -75,14 +75,14 @@ describe('its result', () => {
     ['warning', 'warning'],
     ['critical', 'critical'],
     ['unknown', 'warning'],
-  ] as const)('shows the verdict %s as text with the tone %s', (verdict, tone) => {
-    const [, first] = renderLines([{ kind: 'result', result: { ...result, verdict } }], false);
-    expect(listTones(first)[0]).toBe(`${tone}:${severityLabels[verdict]}`);
+  ] as const)('shows the verdict %s as text with the tone %s', (level, tone) => {
+    const [, first] = renderLines([{ kind: 'result', result: { ...result, level } }], false);
+    expect(listTones(first)[0]).toBe(`${tone}:${severityLabels[level]}`);
   });
 
   test('is shown in full, with aligned evidence and notes', () => {
     const text = toScreenText(renderLines([makeProgress(1, 1, 'asking cp-1'), { kind: 'result', result }], false));
-    expect(text.replace(/\s+/g, ' ')).toContain(result.summary);
+    expect(text.replace(/\s+/g, ' ')).toContain(result.headline);
     expect(text).toContain('member       revision  hash\ncp-1         8412771   1fe3a9\ncp-2\\x1b[2J  8412771');
     expect(text).toContain('- Take a snapshot of cp-1');
     expect(text).not.toContain('asking');

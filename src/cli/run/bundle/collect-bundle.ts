@@ -6,6 +6,7 @@ import { createWindowFeed, type OpenEnricher } from '../../../loop/feed.ts';
 import { sampleFeed } from '../../../loop/measure.ts';
 import type { DiagnosticResult } from '../../../model/core/diagnostic.ts';
 import { defaultIntervalSeconds } from '../../../model/core/option-values.ts';
+import { formatStep } from '../../../model/core/step.ts';
 import { timings } from '../../../model/core/timings.ts';
 import { getBackupThresholds } from '../../../model/metrics/thresholds.ts';
 import { screenOptions } from '../../../model/monitor.ts';
@@ -180,7 +181,8 @@ async function copyLog(input: DiagnosticInput, task: Task): Promise<Bundle> {
     about: `${plural(lines, '# log line')} from and about etcd, redacted`,
   }));
   const isFailure = outcome.isIncomplete;
-  return { files, gaps: outcome.notes.map((reason) => ({ part: `part of the ${part}`, reason, isFailure })) };
+  const reasons = outcome.steps.map(formatStep);
+  return { files, gaps: reasons.map((reason) => ({ part: `part of the ${part}`, reason, isFailure })) };
 }
 
 /** `results` has the verdict on the data directory if the local etcd is down. */
@@ -203,9 +205,9 @@ async function describeHost(input: DiagnosticInput, log: Bundle, task: Task) {
   const about = `releases, free space, certificate dates${inspected.length > 0 ? ', data directory' : ''}`;
   const results = inspected.map(({ assessment: { level, headline } }) =>
     toDiagnosticResult('data-directory', {
-      verdict: level,
-      summary: headline.slice(0, -1),
-      notes: [],
+      level,
+      headline: headline.slice(0, -1),
+      steps: [],
       data: { details: bundleFiles.host },
     }),
   );
@@ -251,5 +253,5 @@ const isOmission = (outcome: unknown): outcome is Omission => typeof outcome ===
 function toGap(part: string, outcome: Omission | DiagnosticResult): BundleGap {
   if (typeof outcome === 'string') return { part, reason: outcome };
   if (outcome instanceof Error) return { part, reason: outcome.message, isFailure: true };
-  return { part, reason: outcome.summary, isFailure: outcome.isIncomplete };
+  return { part, reason: outcome.headline, isFailure: outcome.isIncomplete };
 }

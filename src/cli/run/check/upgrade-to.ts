@@ -71,11 +71,11 @@ async function findBackup(view: ClusterView, connection: LocalConnection, backup
   }
 }
 
-function toBackup({ summary, data }: DiagnosticResult<BackupData>): UpgradeBackup {
-  if (data === null) return withoutBackup(`not checked: ${summary}`);
+function toBackup({ headline, data }: DiagnosticResult<BackupData>): UpgradeBackup {
+  if (data === null) return withoutBackup(`not checked: ${headline}`);
   const { snapshots, newest, points } = data;
   const snapshot = snapshots.find(({ path }) => path === newest);
-  if (snapshot === undefined) return withoutBackup(summary);
+  if (snapshot === undefined) return withoutBackup(headline);
   const problems = points.map(({ overdue, text }) => (overdue ? 'a new snapshot is overdue' : text));
   return { path: snapshot.path, ageSeconds: snapshot.ageSeconds, problem: problems.join('; ') || null };
 }

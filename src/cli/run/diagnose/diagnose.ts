@@ -119,8 +119,8 @@ export async function runForResult<Data>(
 ): Promise<DiagnosticResult<Data>> {
   const result =
     typeof run === 'string' ? toFailedResult(diagnostic, run) : await runOne(diagnostic, run, cancelled, show);
-  // Without a verdict, the summary is an error message, which can quote an argument.
-  return result.verdict === 'unknown' ? { ...result, summary: redactSecrets(result.summary) } : result;
+  // Without a verdict, the headline is an error message, which can quote an argument.
+  return result.level === 'unknown' ? { ...result, headline: redactSecrets(result.headline) } : result;
 }
 
 type PreparedRun = readonly [diagnostic: Diagnostic, runOrReason: DiagnosticRun | string];
@@ -232,7 +232,7 @@ function toFailedResult({ id }: Diagnostic, error: unknown): DiagnosticResult<ne
   const cause = error instanceof UsageError ? error.cause : error;
   const hasFix = cause instanceof InputError && cause.fix !== undefined;
   const conclusion = concludeUnknown(`could not run: ${hasFix ? cause.reason : errorMessage(error)}`);
-  return toDiagnosticResult<never>(id, { ...conclusion, isIncomplete: true, notes: [hasFix && cause.fix] });
+  return toDiagnosticResult<never>(id, { ...conclusion, isIncomplete: true, steps: [hasFix && cause.fix] });
 }
 
 /** Returns the prepared run, or the reason why the diagnostic cannot run. */

@@ -2,12 +2,12 @@ import { normalize } from 'node:path';
 import { isPresent } from '../../../model/core/step.ts';
 import { wrapSteps } from '../../../report/text-layout.ts';
 import { getInputName } from '../../../system/input/input-files.ts';
+import type { InspectedFile } from '../../../tools/inspect/model/assess.ts';
 import { assessInspection } from '../../../tools/inspect/model/assess.ts';
 import type { FileComparison } from '../../../tools/inspect/model/compare.ts';
 import { findContradictions } from '../../../tools/inspect/model/contradictions.ts';
 import type { Inspection, UnreadableFile } from '../../../tools/inspect/model/inspection.ts';
 import type { ReportPart } from '../../../tools/inspect/report/combined-report.ts';
-import type { InspectedFile } from '../../../tools/inspect/report/inspect-report.ts';
 import { capitalize } from '../../../util/strings.ts';
 import { buildDataPart } from './data-part.ts';
 import type { Inputs, OpenedPath } from './read-inputs.ts';
@@ -160,6 +160,7 @@ function buildConflictParts(parts: readonly ReportPart[]): ReportPart[] {
     title: 'Contradiction',
     level,
     headline: `${capitalize(text)}.`,
+    steps,
     details: wrapSteps(steps, 'do    '),
     json: [
       {

@@ -4,8 +4,9 @@ import { etcdMessage } from '../../../logs/patterns/about-etcd.ts';
 import { type LogKind, slowRequests } from '../../../logs/patterns/log-pattern.ts';
 import type { TextWatcher } from '../../../logs/sources/log-source.ts';
 import { isBreached, type Level } from '../../../model/core/severity.ts';
+import { formatStep } from '../../../model/core/step.ts';
 import type { KnownLatency } from '../../../model/summary/usual-lines.ts';
-import { formatDiagnosticDetails } from '../../../report/diagnostic-report.ts';
+import { formatReportDetails } from '../../../report/diagnostic-report.ts';
 import type { InputFile } from '../../../system/input/input-files.ts';
 import { runToEnd } from '../../../system/progress.ts';
 import { type HostInput, toDiagnosticResult } from '../../../tools/diagnostics/diagnostic.ts';
@@ -91,19 +92,22 @@ export function buildLogPart(found: LogEvidence, context: LogContext): LogPart |
   // `inspect` lists the skipped files of all readers itself.
   const read = { ...evidence.read, names: evidence.read.etcdLogs, nonLogs: [], unconfirmed: [] };
   const conclusion = concludeLogs({ ...evidence, read }, createInput(paths), context.latency);
-  if (!isRelevant(evidence, conclusion.verdict, context)) return undefined;
-  const lacksAlarms = conclusion.verdict === 'ok' && !areAlarmsKnown;
+  if (!isRelevant(evidence, conclusion.level, context)) return undefined;
+  const lacksAlarms = conclusion.level === 'ok' && !areAlarmsKnown;
   const result = toDiagnosticResult('logs', {
     ...conclusion,
-    notes: [lacksAlarms && alarmsNotChecked, ...conclusion.notes],
+    steps: [lacksAlarms && alarmsNotChecked, ...conclusion.steps],
   });
-  const { verdict: level, summary, table, notes, data } = result;
-  const headline = `${summary}${lacksAlarms ? '; alarms were not checked' : ''}.`;
+  const { level, steps, table, data } = result;
+  const headline = `${result.headline}${lacksAlarms ? '; alarms were not checked' : ''}.`;
+  const notes = steps.map(formatStep);
   return {
     title: 'Log',
     level,
     headline,
-    details: formatDiagnosticDetails(result),
+    steps,
+    table,
+    details: formatReportDetails(result),
     json: [{ path: paths[0], kind: 'server-log', serverLog: { table, data }, judgement: { level, headline, notes } }],
     claims: listLogClaims(evidence),
     files: read.etcdLogs,

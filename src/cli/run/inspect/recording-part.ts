@@ -11,7 +11,7 @@ import { shortenNamesInText } from '../../../model/view/short-names.ts';
 import type { ClusterView } from '../../../model/view/view.ts';
 import { buildCheckReport } from '../../../report/check-json.ts';
 import { formatBriefReport } from '../../../report/check-text.ts';
-import { wrapStep } from '../../../report/text-layout.ts';
+import { wrapSteps } from '../../../report/text-layout.ts';
 import type { InputFile } from '../../../system/input/input-files.ts';
 import { standardInput } from '../../../system/input/open-file.ts';
 import { errorMessage } from '../../../text/errors.ts';
@@ -71,6 +71,7 @@ function buildPart(view: ClusterView, lastCritical: Alert | undefined, name: str
   const headline =
     earlier === undefined ? diagnosis : shortenNamesInText(addEarlierProblem(diagnosis, atEnd, earlier), view);
   const step = { where: 'For its timeline', command: `etcdoc report ${quoteShellArg(path)}` };
+  const steps = path === standardInput ? [] : [step];
   const { clusterId, leader } = view;
   const term = leader.spans.at(-1)?.term;
   const isLed = leader.id !== undefined && term !== undefined && leader.spans.at(-1)?.id === leader.id;
@@ -79,7 +80,8 @@ function buildPart(view: ClusterView, lastCritical: Alert | undefined, name: str
     level,
     headline,
     isIncomplete: atEnd === 'unknown',
-    details: formatBriefReport(view, options) + (path === standardInput ? '' : wrapStep(step)),
+    steps,
+    details: formatBriefReport(view, options) + wrapSteps(steps, ''),
     json: [
       {
         path,

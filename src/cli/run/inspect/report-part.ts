@@ -1,19 +1,15 @@
 import { basename } from 'node:path';
 import { bundleFiles } from '../../../logs/sources/bundle-layout.ts';
+import type { Report } from '../../../model/core/report.ts';
 import { isBreached, type Level, levelRank, severityLabels } from '../../../model/core/severity.ts';
+import { formatStep } from '../../../model/core/step.ts';
 import { verdictLevels } from '../../../model/summary/verdict.ts';
 import { wrapLabeled, wrapParagraph } from '../../../report/text-layout.ts';
 import type { ReportPart } from '../../../tools/inspect/report/combined-report.ts';
 import { getNested, getOwn, tryParseJson } from '../../../util/json.ts';
 import { shorten } from '../../../util/shorten.ts';
 
-type SavedResult = {
-  readonly id: string;
-  readonly level: Level;
-  readonly summary: string;
-  readonly notes: string[];
-  readonly isIncomplete?: true;
-};
+type SavedResult = Report & { readonly id: string };
 
 /** A saved `check -o json` or `diagnose -o json`. `path` is the file or archive on disk. */
 export type SavedJsonReport = {
@@ -50,7 +46,7 @@ export function buildReportPart(report: SavedJsonReport, logLevel: Level | undef
   const counted = shown.filter((result) => !isAside(result));
   const [worst] = counted;
   if (worst === undefined) return undefined;
-  const { level } = worst;
+  const { level, steps } = worst;
   const asides = shown.filter((result) => isAside(result) && isBreached(result.level));
   const main = level === 'ok' ? `No problem was found by ${counted.map(({ id }) => id).join(', ')}` : describe(worst);
   const headline = [main, ...asides.map((result) => `${describe(result)} (not part of the verdict)`)].join('; ');
@@ -59,30 +55,41 @@ export function buildReportPart(report: SavedJsonReport, logLevel: Level | undef
     level,
     headline,
     isIncomplete: counted.some((result) => result.level === 'unknown' || (result.isIncomplete && !isBundle)),
+    steps,
     details: shown.map(formatResult).join('') + wrapLabeled([name], 'Read: '),
-    json: [{ path, kind: 'report', report: { name, results }, judgement: { level, headline } }],
+    json: [
+      { path, kind: 'report', report: { name, results: results.map(toResultJson) }, judgement: { level, headline } },
+    ],
   };
 }
 
-const describe = ({ id, summary }: SavedResult): string => `${id}: ${summary}`;
+const describe = ({ id, headline }: SavedResult): string => `${id}: ${headline}`;
+
+const toResultJson = ({ id, level, headline, steps, isIncomplete }: SavedResult) => ({
+  id,
+  level,
+  summary: headline,
+  notes: steps.map(formatStep),
+  ...(isIncomplete && { isIncomplete }),
+});
 
 const formatResult = (result: SavedResult): string =>
   wrapParagraph(describe(result), `  ${severityLabels[result.level]} `) +
-  (isBreached(result.level) ? result.notes.map((note) => wrapParagraph(note, '  - ')).join('') : '');
+  (isBreached(result.level) ? result.steps.map((step) => wrapParagraph(formatStep(step), '  - ')).join('') : '');
 
 function readDiagnostic(result: unknown): SavedResult[] {
-  const [id, level, summary] = ['id', 'verdict', 'summary'].map((key) => toText(getNested(result, key)));
-  if (!id || !summary || level === undefined || !Object.hasOwn(levelRank, level)) return [];
-  const notes = toList(getNested(result, 'notes')).map(toText);
+  const [id, level, headline] = ['id', 'verdict', 'summary'].map((key) => toText(getNested(result, key)));
+  if (!id || !headline || level === undefined || !Object.hasOwn(levelRank, level)) return [];
+  const steps = toList(getNested(result, 'notes')).map(toText);
   const isIncomplete = getNested(result, 'isIncomplete') === true;
-  return [{ id, level: level as Level, summary, notes, ...(isIncomplete && { isIncomplete }) }];
+  return [{ id, level: level as Level, headline, steps, isIncomplete }];
 }
 
 function readCheck(report: unknown): SavedResult[] {
   const level = getOwn<Level>(verdictLevels, toText(getNested(report, 'verdict')));
-  const summary = toText(getNested(report, 'diagnosis', 'headline'));
-  const notes = ['why', 'do'].flatMap((key) => toList(getNested(report, 'diagnosis', key)).map(toText));
-  return level === undefined ? [] : [{ id: 'check', level, summary, notes }];
+  const headline = toText(getNested(report, 'diagnosis', 'headline'));
+  const steps = ['why', 'do'].flatMap((key) => toList(getNested(report, 'diagnosis', key)).map(toText));
+  return level === undefined ? [] : [{ id: 'check', level, headline, steps }];
 }
 
 const toList = (value: unknown): readonly unknown[] => (Array.isArray(value) ? value.slice(0, maxItems) : []);

@@ -31,7 +31,7 @@ export function buildSavedPart(
 ): SavedPart | undefined {
   const result = assessSavedOutput(texts);
   if (result === undefined) return undefined;
-  const { level, headline, gaps, files } = result;
+  const { level, isIncomplete, headline, steps, files } = result;
   const used = findPaths(files);
   const skippedPaths = paths.filter((path) => !used.includes(path) && !logPaths.includes(path));
   // Scripts read the level and the gaps of this entry, and not the verdict on all parts.
@@ -45,7 +45,8 @@ export function buildSavedPart(
     title: 'Saved output',
     level,
     headline: `${headline}.`,
-    isIncomplete: gaps.length > 0,
+    isIncomplete,
+    steps,
     details: formatSavedDetails(result, isVerbose),
     json: [json],
     claims: result.claims,

@@ -52,7 +52,8 @@ export function createScreenHost(options: ScreenHostOptions): ScreenHost {
     if (writes) pendingWrites.add(promise);
     try {
       for await (const event of events) {
-        if (signal.aborted && event.kind === 'result') exitMessages.push(event.result.summary);
+        if (signal.aborted && event.kind === 'result')
+          exitMessages.push('headline' in event.result ? event.result.headline : event.result.summary);
         yield event;
       }
     } finally {

@@ -29,9 +29,9 @@ export const runCompareStep: RunStep<CompareStep> = async function* (_, context)
   const run = hashKvDiagnostic.run({ ...context, signal: context.cancelled, confirmed: false, load: {} });
   for await (const event of streamEvents(hashKvDiagnostic, run)) {
     if (event.kind === 'progress') yield toProgress(`comparing the data: ${event.text}`);
-    else if (event.result.verdict !== 'ok')
-      throw new FatalStepError(`${event.result.summary} (see etcdoc diagnose hashkv)`);
-    else return { text: event.result.summary, seconds: getElapsedSeconds(started) };
+    else if (event.result.level !== 'ok')
+      throw new FatalStepError(`${event.result.headline} (see etcdoc diagnose hashkv)`);
+    else return { text: event.result.headline, seconds: getElapsedSeconds(started) };
   }
   throw new FatalStepError('the data was not compared');
 };
@@ -127,7 +127,7 @@ async function findTopWriter({ view, connection, client, deadlineMs, cancelled }
     for await (const event of streamEvents(writersDiagnostic, run)) {
       if (event.kind !== 'result') continue;
       const top = event.result.data?.writers[0];
-      return { text: event.result.summary, writer: top && describeWriter(top) };
+      return { text: event.result.headline, writer: top && describeWriter(top) };
     }
     return { text: 'the search for writers was interrupted' };
   } catch (error) {

@@ -128,14 +128,14 @@ function concludeBackup(evidence: BackupEvidence, location: EtcdLocation): Concl
   const intact = findNewestBackup(evidence);
   const gap = describeGap(evidence, intact);
   return {
-    verdict: first?.level ?? 'ok',
+    level: first?.level ?? 'ok',
     isIncomplete: gap !== undefined || problems.some(({ level }) => level === 'unknown'),
-    summary: [first?.text ?? summarizeSuccess(evidence, intact), gap].filter(isPresent).join('; '),
+    headline: [first?.text ?? summarizeSuccess(evidence, intact), gap].filter(isPresent).join('; '),
     table: {
       columns: ['AGE', 'SIZE', 'STATE', 'CHECKSUM', 'REVISION', 'KEYS', 'FILE'],
       rows: checked.map((snapshot) => toRow(snapshot, at)),
     },
-    notes: [
+    steps: [
       ...others.map(({ text }) => `${capitalize(text)}.`),
       ...new Set(problems.map(({ remedy }) => remedy)),
       ...checked.map(({ path, reason, fix }) =>

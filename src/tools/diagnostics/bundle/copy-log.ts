@@ -62,7 +62,7 @@ export const logCopier: Diagnostic<readonly LogFileCopy[]> = {
     const { lines, isCut } = tail.finish();
     if (lines.length === 0) return { ...concludeUnknown(notes.join(' ')), isIncomplete };
     const cut = isCut && `Only the newest ${formatBytes(maxCopyChars)} are included.`;
-    return { verdict: 'ok', isIncomplete, summary: '', notes: [...notes, cut], data: splitIntoFiles(lines) };
+    return { level: 'ok', isIncomplete, headline: '', steps: [...notes, cut], data: splitIntoFiles(lines) };
   },
 };
 

@@ -81,8 +81,8 @@ export function concludeFsync(
   const format = (seconds: number | undefined) => orDash(seconds, formatSeconds);
   const threshold = formatSeconds(thresholds?.warning ?? 0);
   return {
-    verdict: level,
-    summary: `fdatasync under ${directory} takes ${format(p99)} (p99); etcd needs less than ${threshold}`,
+    level,
+    headline: `fdatasync under ${directory} takes ${format(p99)} (p99); etcd needs less than ${threshold}`,
     table: {
       columns: ['SOURCE', 'P50', 'P99', 'P99.9', 'WRITES'],
       rows: [
@@ -90,7 +90,7 @@ export function concludeFsync(
         ...(member === undefined ? [] : [[`etcd (${member.label})`, '-', format(etcdP99), '-', '-']]),
       ],
     },
-    notes: [
+    steps: [
       note,
       member === undefined
         ? "etcd's own latency is unknown: its member is unreachable, or its WAL cannot be read."

@@ -150,7 +150,7 @@ function conclude(
   const baseline = isOtherCluster ? undefined : context.baseline;
   const changes = diffKeyGroups(groups, baseline);
   const content = describeContent(byBytes, { count, bytes, isExact }, inUse);
-  const summary = baseline
+  const headline = baseline
     ? `${describeKeyChanges(count, changes, baseline, { at: view.at, databaseBytes })}. Now ${content}`
     : content;
   const leases = countActiveLeases(view.members);
@@ -159,11 +159,11 @@ function conclude(
     isExact,
   );
   return {
-    verdict: largest.warning === undefined ? 'ok' : 'warning',
+    level: largest.warning === undefined ? 'ok' : 'warning',
     isIncomplete: isOtherCluster || isCutShort(byBytes),
-    summary: largest.warning === undefined ? summary : `${largest.warning}; ${summary}`,
+    headline: largest.warning === undefined ? headline : `${largest.warning}; ${headline}`,
     table: toTable(byBytes, changes, baseline),
-    notes: [
+    steps: [
       isOtherCluster && 'Not compared: the given file is from another cluster.',
       baseline?.kind === 'recorded' && describeRecording(baseline),
       ...describeOmissions(byBytes),

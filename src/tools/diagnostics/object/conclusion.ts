@@ -67,20 +67,20 @@ export function concludeObjects(reports: readonly ObjectReport[]): Conclusion<Ob
   if (first !== undefined && reports.length === 1) {
     const { description, notes, document } = first;
     return {
-      verdict: 'ok',
+      level: 'ok',
       isIncomplete,
-      summary: summarize(description),
-      notes,
+      headline: summarize(description),
+      steps: notes,
       document,
       data: wrapBigInts(description),
     };
   }
   const bytes = sumBy(reports, ({ description }) => description.bytes);
   return {
-    verdict: 'ok',
+    level: 'ok',
     isIncomplete,
-    summary: `${formatInteger(reports.length)} values, ${formatBytes(bytes)}`,
-    notes: [],
+    headline: `${formatInteger(reports.length)} values, ${formatBytes(bytes)}`,
+    steps: [],
     document: reports
       .map(({ notes, document }) => notes.map((note) => `# ${note}\n`).join('') + document)
       .join('---\n'),

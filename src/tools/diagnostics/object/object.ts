@@ -51,8 +51,8 @@ export const diagnoseOfflineObject = (
     if (signal.aborted) return undefined;
     const conclusion = await conclude(key, stored, showValue, signal);
     if (problems.length === 0) return conclusion;
-    const verdict = conclusion.verdict === 'critical' ? 'critical' : 'unknown';
-    return { ...conclusion, verdict, summary: [conclusion.summary, ...problems].join('; ') };
+    const level = conclusion.level === 'critical' ? 'critical' : 'unknown';
+    return { ...conclusion, level, headline: [conclusion.headline, ...problems].join('; ') };
   },
 });
 

@@ -118,7 +118,7 @@ async function* runBenchmark(
   if (!signal.aborted) return concludePerf({ size, outcome, before, during, clientCores, stopReason, cleanupError });
   return cleanupError === undefined
     ? undefined
-    : { verdict: 'warning', summary: cleanupError, notes: [], data: { left: cleanupError } };
+    : { level: 'warning', headline: cleanupError, steps: [], data: { left: cleanupError } };
 }
 
 const concludeNotRun = (blocker: string) => concludeUnknown(`no load was written: ${blocker}`);

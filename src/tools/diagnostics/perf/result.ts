@@ -58,8 +58,8 @@ export function concludePerf(evidence: PerfEvidence): Conclusion<PerfData> {
   const bottleneck = passes ? undefined : findBottleneck(during, clientCores);
   const measured = `${formatCount(Math.round(perSecond))} of ${formatCount(target)} writes/s, p50 ${orDash(p50, formatSeconds)}, p99 ${orDash(p99, formatSeconds)}`;
   return {
-    verdict: decideVerdict(passes, cleanupError === undefined),
-    summary: `${passes ? 'PASS' : 'FAIL'} for load ${size}: ${[measured, ...failures].join('; ')}`,
+    level: decideVerdict(passes, cleanupError === undefined),
+    headline: `${passes ? 'PASS' : 'FAIL'} for load ${size}: ${[measured, ...failures].join('; ')}`,
     table: {
       columns: ['MEMBER', 'FSYNC P99', 'COMMIT P99', 'PEER RTT', 'CPU CORES'],
       rows: during.members.map(({ id, label, readings }) => {
@@ -68,7 +68,7 @@ export function concludePerf(evidence: PerfEvidence): Conclusion<PerfData> {
         return [label, ...comparedMetrics.map(toCell)];
       }),
     },
-    notes: [
+    steps: [
       cleanupError ?? 'All test keys were deleted.',
       passes
         ? 'No bottleneck was reached: the cluster handled the whole load.'

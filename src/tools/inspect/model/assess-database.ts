@@ -7,13 +7,13 @@ import {
   describeSizeFault,
 } from '../../../model/stored/database.ts';
 import { formatBytes, formatInteger, plural } from '../../../util/format.ts';
-import { applyFileRules, type FileAssessment, type FileNote, type FileRule, getNotesLevel } from './assessment.ts';
+import { applyFileRules, type FileConclusion, type FileNote, type FileRule, getNotesLevel } from './assessment.ts';
 import { damagedSnapshotSteps } from './remedies.ts';
 
 export const lostChecksumText = 'was truncated or padded, so its checksum cannot be verified';
 
 /** Assesses whether a database or snapshot is intact. `archiveNotes` concern the file that contains it. */
-export function assessDatabase(database: DatabaseSummary, archiveNotes: readonly FileNote[] = []): FileAssessment {
+export function assessDatabase(database: DatabaseSummary, archiveNotes: readonly FileNote[] = []): FileConclusion {
   const notes = sortBySeverity([...archiveNotes, ...applyFileRules(rules, database)]);
   const level = getNotesLevel(notes);
   const isSnapshot = database.checksum !== 'none';
@@ -33,7 +33,7 @@ export function assessOutline(
   outline: DatabaseOutline,
   archiveNotes: readonly FileNote[],
   unpack: string | undefined,
-): FileAssessment {
+): FileConclusion {
   const unread: FileNote = {
     severity: 'info',
     text: 'Its pages and keys were not read, because it is too large to hold in memory.',

@@ -1,11 +1,11 @@
 import { describeFileLock } from '../../../model/stored/database.ts';
 import { formatInteger, plural } from '../../../util/format.ts';
-import { applyFileRules, type FileAssessment, type FileRule, getNotesLevel, withRecoverySteps } from './assessment.ts';
+import { applyFileRules, type FileConclusion, type FileRule, getNotesLevel, withRecoverySteps } from './assessment.ts';
 import { adviseMemberRecovery } from './remedies.ts';
 import { type BrokenRecord, isAmbiguousBreak, isUncoveredGap, type WalSummary } from './wal.ts';
 
 /** `needsStart` also requires every entry since the start of the cluster or since a snapshot. */
-export function assessWal(wal: WalSummary, needsStart = false): FileAssessment {
+export function assessWal(wal: WalSummary, needsStart = false): FileConclusion {
   const { first = 1 } = wal;
   const gaps = needsStart && first > 1 ? [{ from: 1, to: first - 1 }, ...wal.gaps] : wal.gaps;
   const notes = applyFileRules(rules, { ...wal, gaps }).map(withRecoverySteps(adviseMemberRecovery(wal)));

@@ -9,8 +9,9 @@ import { assessDatabase, assessOutline } from './assess-database.ts';
 import { assessWal, findFatalRecord, wouldLoseWrites } from './assess-wal.ts';
 import {
   applyFileRules,
-  type FileAssessment,
+  type FileConclusion,
   type FileNote,
+  type FileReport,
   type FileRule,
   getNotesLevel,
   withRecoverySteps,
@@ -19,9 +20,20 @@ import { type DataDirSummary, getIfReadable, type Inspection, isUnreadableFile }
 import { adviseMemberRecovery, isOnlyVoter } from './remedies.ts';
 import { isAmbiguousBreak, type WalSummary } from './wal.ts';
 
+export type InspectedFile = { readonly inspection: Inspection; readonly assessment: FileReport };
+
 type MemberFiles = { readonly database: DatabaseSummary; readonly wal: WalSummary; readonly member: DataDirSummary };
 
-export function assessInspection(inspection: Inspection): FileAssessment {
+export function assessInspection(inspection: Inspection): FileReport {
+  const conclusion = concludeInspection(inspection);
+  const forHeadline = inspection.kind === 'unread' ? (inspection.why.steps ?? []) : [];
+  const forNotes = conclusion.notes.flatMap(({ steps = [] }) => steps);
+  return { ...conclusion, steps: [...new Set([...forHeadline, ...forNotes])] };
+}
+
+export const canRepair = (member: DataDirSummary): boolean => examineDataDir(member).repair !== undefined;
+
+function concludeInspection(inspection: Inspection): FileConclusion {
   const { packed } = inspection;
   if (inspection.kind === 'database')
     return assessDatabase(inspection.database, listArchiveNotes(packed, inspection.database));
@@ -30,14 +42,12 @@ export function assessInspection(inspection: Inspection): FileAssessment {
   // A single file of a WAL can start anywhere.
   if (inspection.kind === 'log') return assessWal(inspection.log, !inspection.path.endsWith('.wal'));
   if (inspection.kind === 'member') return assessDataDir(inspection.member);
-  const { broken, text, steps } = inspection.why;
-  return { level: broken ? 'critical' : 'unknown', headline: text, notes: listArchiveNotes(packed), steps };
+  const { broken, text } = inspection.why;
+  return { level: broken ? 'critical' : 'unknown', headline: text, notes: listArchiveNotes(packed) };
 }
 
-export const canRepair = (member: DataDirSummary): boolean => examineDataDir(member).repair !== undefined;
-
 /** Assesses whether a member can start from its data directory, with the checks that etcd runs at startup. */
-function assessDataDir(member: DataDirSummary): FileAssessment {
+function assessDataDir(member: DataDirSummary): FileConclusion {
   const { database, log } = member;
   const { files, problems, repair } = examineDataDir(member);
   const recovery = repair ?? adviseMemberRecovery(getIfReadable(log), getIfReadable(database));
@@ -51,7 +61,7 @@ function assessDataDir(member: DataDirSummary): FileAssessment {
   if (isEmpty(files)) return { level, headline: 'These files contain no entries and no members.', notes };
   const lock = files.database.lock ?? files.wal.lock;
   if (lock !== undefined || files.database.changed) return assessRunning(files, notes, lock);
-  const start: FileAssessment = files.wal.broken.first.some(isAmbiguousBreak)
+  const start: FileConclusion = files.wal.broken.first.some(isAmbiguousBreak)
     ? { level: 'unknown', headline: 'This member can start, but its WAL can be incomplete.', notes }
     : { level, headline: `This member can start: ${describeStart(files)}.`, notes };
   return assessOwner(member, notes) ?? start;
@@ -73,7 +83,7 @@ function examineDataDir(member: DataDirSummary) {
 }
 
 /** For intact files that etcd's user cannot open. They need a new owner, not a recovery. */
-function assessOwner({ ownerMismatch, paths }: DataDirSummary, notes: readonly FileNote[]): FileAssessment | undefined {
+function assessOwner({ ownerMismatch, paths }: DataDirSummary, notes: readonly FileNote[]): FileConclusion | undefined {
   if (ownerMismatch === undefined || paths === undefined) return undefined;
   const { path, owner, user, uid, configuredIn } = ownerMismatch;
   const isGuess = configuredIn === undefined;
@@ -96,7 +106,7 @@ function assessOwner({ ownerMismatch, paths }: DataDirSummary, notes: readonly F
 }
 
 /** The files of a running member can change while they are read, and then look inconsistent. */
-function assessRunning({ database }: MemberFiles, notes: readonly FileNote[], lock?: FileLock): FileAssessment {
+function assessRunning({ database }: MemberFiles, notes: readonly FileNote[], lock?: FileLock): FileConclusion {
   const prefix = `This member is running${lock?.process === undefined ? '' : `, as process ${lock.process}`}`;
   if (database.changed) return { level: 'unknown', headline: `${prefix}.`, notes };
   // The headline already says that the files are in use.

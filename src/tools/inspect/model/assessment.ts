@@ -1,4 +1,5 @@
-import { type Level, type Severity, sortBySeverity } from '../../../model/core/severity.ts';
+import type { Report } from '../../../model/core/report.ts';
+import { type Severity, sortBySeverity } from '../../../model/core/severity.ts';
 import type { Step } from '../../../model/core/step.ts';
 
 export type FileNote = {
@@ -7,14 +8,14 @@ export type FileNote = {
   readonly steps?: readonly Step[] | undefined;
 };
 
-/** The notes are sorted worst first. */
-export type FileAssessment = {
-  readonly level: Level;
-  readonly headline: string;
+/** `steps` has the advice for the headline, and then that of the notes. */
+export type FileReport = Report & {
+  /** Worst first. */
   readonly notes: readonly FileNote[];
-  /** Advice for the headline itself. */
-  readonly steps?: readonly Step[] | undefined;
 };
+
+/** A report before its steps are collected from the notes. */
+export type FileConclusion = Omit<FileReport, 'steps'>;
 
 export type FileRule<Files> = (files: Files) => FileNote | false | undefined;
 

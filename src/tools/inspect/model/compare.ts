@@ -1,7 +1,8 @@
+import type { Verdict } from '../../../model/core/report.ts';
 import type { Level } from '../../../model/core/severity.ts';
 import { formatInteger, joinNames } from '../../../util/format.ts';
-import type { FileAssessment } from './assessment.ts';
-import { getReadableParts, type Inspection } from './inspection.ts';
+import type { InspectedFile } from './assess.ts';
+import { getReadableParts } from './inspection.ts';
 
 /** How recent the data under a path is. */
 type Position = {
@@ -18,16 +19,10 @@ type Position = {
   readonly members: readonly string[];
 };
 
-export type FileComparison = {
-  readonly headline: string;
-  readonly level: Level;
-  readonly positions: readonly Position[];
-};
-
-type AssessedFile = { readonly inspection: Inspection; readonly assessment: FileAssessment };
+export type FileComparison = Verdict & { readonly positions: readonly Position[] };
 
 /** Decides which path has the newest data. The positions are sorted newest first. */
-export function compareFiles(files: readonly AssessedFile[]): FileComparison {
+export function compareFiles(files: readonly InspectedFile[]): FileComparison {
   const positions = files.map(toPosition).toSorted(compareNewestFirst);
   const unread = files.filter(hasUnknownPosition).map(({ inspection }) => inspection.path);
   if (unread.length === 0) return { ...decideNewest(positions), positions };
@@ -37,10 +32,8 @@ export function compareFiles(files: readonly AssessedFile[]): FileComparison {
   return { level: 'unknown', headline, positions };
 }
 
-const hasUnknownPosition = ({ inspection: { kind }, assessment }: AssessedFile): boolean =>
+const hasUnknownPosition = ({ inspection: { kind }, assessment }: InspectedFile): boolean =>
   (kind === 'outline' || kind === 'unread') && assessment.level !== 'critical';
-
-type Verdict = Omit<FileComparison, 'positions'>;
 
 const toWarning = (headline: string): Verdict => ({ level: 'warning', headline });
 
@@ -72,7 +65,7 @@ function decideNewest(positions: readonly Position[]): Verdict {
   return ahead ? toWarning(`${headline} ${ahead.path} is newer, but damaged.`) : { level: 'ok', headline };
 }
 
-function toPosition({ inspection, assessment: { level } }: AssessedFile): Position {
+function toPosition({ inspection, assessment: { level } }: InspectedFile): Position {
   const { path } = inspection;
   const { database, wal } = getReadableParts(inspection);
   const committed = Math.max(wal?.committed ?? 0, database?.index ?? 0);

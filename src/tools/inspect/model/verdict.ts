@@ -1,16 +1,9 @@
-import { type Level, levelRank } from '../../../model/core/severity.ts';
+import type { Verdict } from '../../../model/core/report.ts';
+import { levelRank } from '../../../model/core/severity.ts';
 import type { ExitCode } from '../../../model/summary/verdict.ts';
 import { plural } from '../../../util/format.ts';
 
-/** What one reader concludes from its files. */
-export type PartVerdict = {
-  readonly level: Level;
-  readonly headline: string;
-  /** Set if it leaves something unknown that its level hides. */
-  readonly isIncomplete?: boolean | undefined;
-};
-
-export type FilesVerdict<Part> = PartVerdict & {
+export type FilesVerdict<Part> = Verdict & {
   readonly exitCode: ExitCode;
   /** The part that the headline is from, unless the headline is about unread input. */
   readonly source: Part | undefined;
@@ -19,7 +12,7 @@ export type FilesVerdict<Part> = PartVerdict & {
 };
 
 /** The worst part decides, and the earlier one of two equal parts. Any unread input rules out `ok`. */
-export function decideFilesVerdict<Part extends PartVerdict>(
+export function decideFilesVerdict<Part extends Verdict>(
   unsorted: readonly Part[],
   unreadCount: number,
 ): FilesVerdict<Part> {
@@ -33,7 +26,7 @@ export function decideFilesVerdict<Part extends PartVerdict>(
   return { level, headline, exitCode: isIncomplete ? 3 : 0, source: worst, parts };
 }
 
-function describeUnknown(parts: readonly PartVerdict[], unreadCount: number): string {
+function describeUnknown(parts: readonly Verdict[], unreadCount: number): string {
   if (unreadCount === 0) return 'The input has no etcd log, saved output, recording or etcd data.';
   const unread = `${plural(unreadCount, '# part')} of the input ${plural(unreadCount, 'was', 'were')} not read`;
   return parts.length === 0

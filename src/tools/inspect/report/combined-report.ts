@@ -1,3 +1,4 @@
+import type { Report } from '../../../model/core/report.ts';
 import { severityLabels } from '../../../model/core/severity.ts';
 import { wrapLabeled, wrapParagraph } from '../../../report/text-layout.ts';
 import { cleanLines, formatJson, type PrintableText } from '../../../text/clean.ts';
@@ -5,15 +6,15 @@ import { joinFirstFew } from '../../../util/strings.ts';
 import { formatIsoTime } from '../../../util/time.ts';
 import type { FileComparison } from '../model/compare.ts';
 import type { ClusterClaim } from '../model/contradictions.ts';
-import type { FilesVerdict, PartVerdict } from '../model/verdict.ts';
+import type { FilesVerdict } from '../model/verdict.ts';
 
 /** The result of one reader in `etcdoc inspect`. */
-export type ReportPart = PartVerdict & {
+export type ReportPart = Report & {
   /** Names the kind of input, such as `Log`. */
   readonly title: string;
   /** The word for its level, if that is not the usual one. */
   readonly label?: string | undefined;
-  /** The report below the headline. */
+  /** The text below the headline, in which each reader lays out its steps and tables. */
   readonly details: string;
   /** Its entries of `files` in the JSON output. */
   readonly json: readonly object[];

@@ -8,7 +8,7 @@ import {
 import { formatAlignedTable, wrapFacts, wrapLabeled, wrapParagraph, wrapSteps } from '../../../report/text-layout.ts';
 import { formatBytes, formatInteger, plural } from '../../../util/format.ts';
 import type { ArchiveInfo } from '../model/archive.ts';
-import type { FileAssessment } from '../model/assessment.ts';
+import type { InspectedFile } from '../model/assess.ts';
 import type { FileComparison } from '../model/compare.ts';
 import { type DataDirSummary, getReadableParts, type Inspection } from '../model/inspection.ts';
 import type { WalSummary } from '../model/wal.ts';
@@ -21,8 +21,6 @@ export const fileLevelLabels: Readonly<Record<Level, string>> = {
   unknown: 'UNKNOWN',
 };
 
-export type InspectedFile = { readonly inspection: Inspection; readonly assessment: FileAssessment };
-
 export function formatInspectReport(file: InspectedFile, detail: TableDetail): string {
   const { level, headline } = file.assessment;
   return `${wrapParagraph(headline, `${fileLevelLabels[level]}  `)}\n${formatFileDetails(file, detail)}`;
@@ -30,11 +28,16 @@ export function formatInspectReport(file: InspectedFile, detail: TableDetail): s
 
 /** Formats everything below the headline. */
 export function formatFileDetails({ inspection, assessment }: InspectedFile, detail: TableDetail): string {
-  const { notes, steps: first = [] } = assessment;
-  const steps = [...new Set([...first, ...notes.flatMap((note) => note.steps ?? [])])];
+  const { notes, steps } = assessment;
   const reasons = notes.map(({ text }) => text);
   const explanation = wrapLabeled(reasons, 'why   ') + wrapSteps(steps, 'do    ');
   return (explanation && `${explanation}\n`) + formatFileStats(inspection) + formatUsageTables(inspection, detail);
+}
+
+/** An entry of `files` in `inspect -o json`. Each note has its own steps there, so `steps` is only for the headline. */
+export function toFileJson({ inspection, assessment: { level, headline, notes } }: InspectedFile) {
+  const steps = inspection.kind === 'unread' ? inspection.why.steps : undefined;
+  return { ...inspection, judgement: { level, headline, notes, steps } };
 }
 
 function formatUsageTables(inspection: Inspection, detail: TableDetail): string {

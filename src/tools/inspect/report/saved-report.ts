@@ -1,6 +1,5 @@
 import { hasNoQuota } from '../../../model/core/reading.ts';
 import { getSeverityMarker, isBreached, severityLabels } from '../../../model/core/severity.ts';
-import { formatStep, isPresent, type Step } from '../../../model/core/step.ts';
 import { type MetricId, metricRegistry } from '../../../model/metrics/registry.ts';
 import { formatAlignedTable, wrapLabeled, wrapParagraph, wrapSteps } from '../../../report/text-layout.ts';
 import { formatValue } from '../../../util/format.ts';
@@ -11,6 +10,7 @@ import {
   type SavedAssessment,
 } from '../model/saved/assess.ts';
 import { sinceStartMetrics } from '../model/saved/cluster.ts';
+import { listNextSteps } from '../model/saved/steps.ts';
 
 /** `files` has the names of the files that were used. */
 type SavedResult = SavedAssessment & { readonly files: readonly string[] };
@@ -50,7 +50,7 @@ export function formatSavedDetails(report: SavedResult, isVerbose: boolean): str
       limit(otherGaps)
         .map((gap) => wrapParagraph(gap, '?     '))
         .join('') +
-      wrapSteps(listSteps(report), 'do    '),
+      wrapSteps(report.steps, 'do    '),
     formatMembers(members),
     formatTotals(members.filter(({ hasPage }) => hasPage)),
     [
@@ -74,7 +74,7 @@ export function toSavedJson(report: SavedReport) {
     path: paths[0],
     kind: 'saved-output',
     savedOutput: { files, members, gaps, notChecked, clientErrors, logPaths, skippedPaths },
-    judgement: { level, headline: `${headline}.`, notes, steps: listNextSteps(report) },
+    judgement: { level, headline: `${headline}.`, notes, steps: listNextSteps(level, report.questions) },
   };
 }
 
@@ -101,26 +101,6 @@ function describeFile(file: string, members: readonly AssessedMember[]): string 
   const [only, ...others] = members.filter(({ files }) => files.includes(file));
   return only && others.length === 0 && members.length > 1 ? `${file} (${only.label})` : file;
 }
-
-function listSteps(report: SavedResult): readonly Step[] {
-  // Hashes that cannot be compared are no problem, but their reader needs the right command.
-  const findings = report.findings.filter(({ severity, check }) => severity !== 'info' || check === 'hash-mismatch');
-  const remedies = findings.map(({ remedy }) => remedy);
-  return [...new Map(remedies.map((step) => [formatStep(step), step])).values(), ...listNextSteps(report)];
-}
-
-const listNextSteps = ({ level, questions }: SavedResult): readonly Step[] =>
-  [
-    ...questions.map(({ step }) => step),
-    level === 'unknown' && {
-      where: "Ask for each member's whole metrics page. On the nodes of kubeadm, RKE2 and K3s",
-      command: 'curl http://127.0.0.1:2381/metrics',
-    },
-    level === 'unknown' && {
-      where: 'If etcdctl is installed (K3s has none), also ask for the output of',
-      command: 'etcdctl member list; etcdctl endpoint status --cluster -w json',
-    },
-  ].filter(isPresent);
 
 function formatMembers(members: readonly AssessedMember[]): string {
   const headers = gauges.map((id) => metricRegistry[id].column?.header.toUpperCase() ?? id);

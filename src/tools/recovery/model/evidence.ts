@@ -1,6 +1,6 @@
 import type { DistributionId } from '../../../model/commands/distributions.ts';
 import type { ConnectionSettings } from '../../../model/commands/etcdctl.ts';
-import type { Level } from '../../../model/core/severity.ts';
+import type { Verdict } from '../../../model/core/report.ts';
 import type { EmptyStart } from '../../../model/sample/log-sample.ts';
 import type { SettingOrigin } from '../../../model/sample/next-start.ts';
 import type { MemberSample } from '../../../model/sample/sample.ts';
@@ -62,9 +62,7 @@ export type HostPrograms = {
   readonly arch: string;
 };
 
-export type HashComparison = {
-  readonly level: Level;
-  readonly summary: string;
+export type HashComparison = Verdict & {
   /** By member id. Empty unless all returned hashes are comparable. */
   readonly byMember: ReadonlyMap<string, number>;
   /** Why no host can compare all members, if that is by design. */

@@ -155,11 +155,11 @@ export function createHashStage(evidence: RescueEvidence, isDue: boolean): Stage
   const hashes = isDue ? evidence.hashes : undefined;
   const title = 'Compare the hashes of all members';
   if (hashes === undefined) return createStage('hash', title, []);
-  if (hashes.level === 'ok') return createStage('hash', `${title}: ${hashes.summary}`, [], true);
+  if (hashes.level === 'ok') return createStage('hash', `${title}: ${hashes.headline}`, [], true);
   if (hashes.obstacle)
     return createStage('hash', `The hashes cannot be compared, because ${hashes.obstacle}`, [], true);
   const details = { command: buildEtcdocCommand(evidence, 'diagnose hashkv') };
-  return createStage('hash', title, [capitalize(hashes.summary), details]);
+  return createStage('hash', title, [capitalize(hashes.headline), details]);
 }
 
 /** The --initial-cluster value for `joining`. etcd identifies its peers by URL, so their names only have to differ. */

@@ -3,13 +3,12 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { makeHealthyView } from '../../../../lab/samples/views.ts';
 import type { EtcdLocation } from '../../../../src/etcd/discovery/etcd-location.ts';
-import type { DiagnosticResult } from '../../../../src/model/core/diagnostic.ts';
 import { type LogFileCopy, logCopier } from '../../../../src/tools/diagnostics/bundle/copy-log.ts';
 import { readHostFacts } from '../../../../src/tools/diagnostics/bundle/host-facts.ts';
 import type { Diagnostic } from '../../../../src/tools/diagnostics/diagnostic.ts';
 import { logsDiagnostic } from '../../../../src/tools/diagnostics/logs.ts';
 import { embedUnlabeled, labeledForms, unlabeledSecrets } from '../../../text/planted-secrets.ts';
-import { makeFakeContext, runToCompletion } from '../fake-context.ts';
+import { type DiagnosticJson, makeFakeContext, runToCompletion } from '../fake-context.ts';
 import {
   diagnoseLogs,
   makeLogLine,
@@ -34,7 +33,7 @@ async function copyLogs(files: Record<string, string | Buffer>, where: Partial<E
   return Object.fromEntries(((data ?? []) as LogFileCopy[]).map(({ name, text }) => [name, text]));
 }
 
-function summarize({ verdict, data }: DiagnosticResult) {
+function summarize({ verdict, data }: DiagnosticJson) {
   const { kinds, from, to, endsDown } = data as { kinds: Record<string, unknown>[] } & Record<string, unknown>;
   const rows = kinds.map(({ id, severity, count, first, last }) => ({ id, severity, count, first, last }));
   return { verdict, from, to, endsDown, rows: rows.toSorted((a, b) => String(a.id).localeCompare(String(b.id))) };

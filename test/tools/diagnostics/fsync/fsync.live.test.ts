@@ -125,9 +125,9 @@ test.each([
   [0.002, 'ok'],
   [0.02, 'warning'],
   [0.7, 'critical'],
-])("rates a p99 of %d s as %s and shows etcd's own measurement", (seconds, verdict) => {
+])("rates a p99 of %d s as %s and shows etcd's own measurement", (seconds, level) => {
   const member = makeMemberView('a', { readings: makeReadings({ walFsyncP99: 0.004 }) });
   const result = concludeFsync(new Float64Array(1000).fill(seconds), { directory: '/var/lib', view, member });
-  expect(result.verdict).toBe(verdict);
+  expect(result.level).toBe(level);
   expect(result.table?.rows[1]).toEqual(['etcd (a)', '-', '4 ms', '-', '-']);
 });

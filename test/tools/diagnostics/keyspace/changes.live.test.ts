@@ -95,7 +95,7 @@ test('in top the second count is compared with the first', async () => {
     });
     const count = async () => {
       for await (const event of host.runDiagnostic('keyspace', new AbortController().signal, async () => false))
-        if (event.kind === 'result') return event.result.summary;
+        if (event.kind === 'result') return event.result.headline;
       return undefined;
     };
     expect(await count()).toMatch(/^\d+ keys, /);

@@ -22,15 +22,15 @@ const base64 = Buffer.from(planted).toString('base64');
 /** Returns the output for an object in every format. */
 async function printObject(value: Uint8Array | string, showValue: boolean, key = '-') {
   const source = async () => [{ key: key === '-' ? undefined : key, value: Buffer.from(value), modRevision: 42n }];
-  const { result } = await runToCompletion(
+  const { report, result } = await runToCompletion(
     diagnoseOfflineObject(source, key, showValue),
     makeFakeContext(makeHealthyView()),
   );
-  if (result === undefined) throw new Error('no result');
+  if (report === undefined || result === undefined) throw new Error('no result');
   return {
     result,
-    text: formatDiagnosticResult(result),
-    all: formatDiagnosticResult(result) + formatDiagnosticJson([result], 0, 0),
+    text: formatDiagnosticResult(report),
+    all: formatDiagnosticResult(report) + formatDiagnosticJson([report], 0, 0),
   };
 }
 

@@ -5,6 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { encodeMessage } from '../../../../lab/clients/protobuf.ts';
 import type { ObjectEncoding } from '../../../../src/model/core/diagnostic.ts';
 import { formatDiagnosticJson, formatDiagnosticResult } from '../../../../src/report/diagnostic-report.ts';
+import { toDiagnosticResult } from '../../../../src/tools/diagnostics/diagnostic.ts';
 import { concludeObjects, reportObject } from '../../../../src/tools/diagnostics/object/conclusion.ts';
 import { encodeDocument } from '../../../../src/tools/diagnostics/object/encode-document.ts';
 import definitions from '../../../../src/tools/diagnostics/object/protobuf/definitions.json' with { type: 'json' };
@@ -16,7 +17,7 @@ const readFixture = (path: string) => readFileSync(new URL(path, fixtures));
 
 function makeResult(value: Uint8Array) {
   const found = concludeObjects([reportObject({ key: '/registry/a/b', value, modRevision: 7n }, true)]);
-  return { id: 'object', ...found, notes: found.notes.filter((note) => typeof note === 'string') };
+  return toDiagnosticResult('object', found);
 }
 
 /** Returns the output of `--show-value`. */
@@ -54,7 +55,7 @@ describe.each([
 
   test('decodes to its source YAML', () => {
     expect(showValue(value).replace(/^(#.*|---)\n/gm, '')).toBe(yaml);
-    expect(makeResult(value).notes).toEqual([]);
+    expect(makeResult(value).steps).toEqual([]);
   });
   test('encodes from its source YAML', () => expect(encode(yaml, encoding)).toEqual(value));
   test('round-trips through the printed output', () => expect(encode(showValue(value))).toEqual(value));
@@ -69,7 +70,7 @@ test.each(readdirSync(new URL('objects', fixtures)).filter((name) => !/cordoned|
   '%s from Kubernetes 1.20 round-trips byte for byte despite different empty fields',
   (name) => {
     const value = readFixture(`objects/${name}`);
-    expect(makeResult(value).notes).toEqual([]);
+    expect(makeResult(value).steps).toEqual([]);
     expect(encode(showValue(value))).toEqual(value);
   },
 );
@@ -113,7 +114,7 @@ test('preserves newer Kubernetes fields by number, even in an inlined struct or 
   const metadata = { deletionTimestamp: { 'field 1': 5, 'field 3': 1 } };
   const value = encode(makePodYaml(JSON.stringify(spec), JSON.stringify(metadata)));
   expect(load(showValue(value))).toMatchObject({ metadata, spec });
-  expect(makeResult(value).notes).toEqual([expect.stringContaining('are shown by number.')]);
+  expect(makeResult(value).steps).toEqual([expect.stringContaining('are shown by number.')]);
   expect(encode(showValue(value))).toEqual(value);
   expect(() => encode(showValue(value), 'json')).toThrow('only protobuf can store');
 });
@@ -223,7 +224,7 @@ describe('round trips', () => {
       fc.property(fc.nat(whole.length - 1), fc.nat(255), (at, byte) => {
         const value = Buffer.from(whole).fill(byte, at, at + 1);
         const text = showValue(value);
-        if (!/not shown|does not reproduce/.test(makeResult(value).notes.join())) expect(encode(text)).toEqual(value);
+        if (!/not shown|does not reproduce/.test(makeResult(value).steps.join())) expect(encode(text)).toEqual(value);
       }),
       runs,
     );

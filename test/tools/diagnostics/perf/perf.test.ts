@@ -92,16 +92,16 @@ describe('the verdict matches etcdctl check perf', () => {
     ['an error', { outcome: { ...makeOutcome(1500, 0.002), errors: new Map([['refused', 1]]) } }, '1 put failed'],
     ['an early end', { stopReason: 'c is unreachable' }, 'stopped early, c is unreachable'],
   ])('%s', (what, given, says) => {
-    const { summary, verdict, notes } = conclude(given);
-    expect(summary).toContain(says);
-    expect(verdict).toBe(what === 'all written in time' ? 'ok' : 'critical');
-    if (verdict === 'critical') expect(notes).toContain('The bottleneck was the disk of c (p99 50 ms).');
+    const { headline, level, steps } = conclude(given);
+    expect(headline).toContain(says);
+    expect(level).toBe(what === 'all written in time' ? 'ok' : 'critical');
+    if (level === 'critical') expect(steps).toContain('The bottleneck was the disk of c (p99 50 ms).');
   });
 
   test('warns about leftover keys', () => {
     expect(conclude({ cleanupError: '3 keys are left' })).toMatchObject({
-      verdict: 'warning',
-      notes: expect.arrayContaining(['3 keys are left']),
+      level: 'warning',
+      steps: expect.arrayContaining(['3 keys are left']),
     });
   });
 });

@@ -63,7 +63,7 @@ test('the choice has both revisions and what each way loses, also in rescue memb
 
 test('DONE says what was restored and what was given up', () => {
   const whole = { ...makeViewWith({ a: { status }, b: { status }, c: { status } }), clusterId: 'e2' };
-  const hashes = { level: 'ok', summary: 'equal', byMember: new Map() } as const;
+  const hashes = { level: 'ok', headline: 'equal', byMember: new Map() } as const;
   const guide = planQuorum({ local: makeRebuiltDataDir('abc'), ...makeSavedFiles(584, 600) }, { view: whole, hashes });
   expect(guide.result).toBe('done');
   expect(guide.evidence).toEqual([

@@ -85,7 +85,7 @@ test.each([
 });
 
 test('quorum is no OK while the members have different hashes', () => {
-  const hashes = { level: 'critical', summary: '', byMember: new Map() } as const;
+  const hashes = { level: 'critical', headline: '', byMember: new Map() } as const;
   expect(planQuorum({ local, work }, { view: makeViewWith({}), hashes }).result).toBe('refused');
 });
 

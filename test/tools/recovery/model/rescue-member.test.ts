@@ -13,7 +13,7 @@ const makeDrainLock = (name: string) =>
 function withHashes(hashes: Record<string, number>) {
   const level = new Set(Object.values(hashes)).size > 1 ? 'critical' : 'ok';
   const byMember = new Map(Object.entries(hashes).map(([name, hash]) => [toMemberId(name), hash]));
-  return { hashes: { level, summary: 'compared', byMember } } as const;
+  return { hashes: { level, headline: 'compared', byMember } } as const;
 }
 
 test.each<[string, string, ...Parameters<typeof planMember>]>([

@@ -1,4 +1,5 @@
-import { isBreached, type Level } from '../../../../model/core/severity.ts';
+import type { Report } from '../../../../model/core/report.ts';
+import { isBreached } from '../../../../model/core/severity.ts';
 import { isPresent } from '../../../../model/core/step.ts';
 import { type MetricId, metricRegistry } from '../../../../model/metrics/registry.ts';
 import { createLevelsLookup } from '../../../../model/metrics/thresholds.ts';
@@ -15,11 +16,10 @@ import { assessClientFailures } from './connection.ts';
 import type { OpenQuestion, SavedFinding } from './evidence.ts';
 import { groupSharedFindings, listLostPeers, listSavedFindings, rankSavedFindings } from './findings.ts';
 import { assessExcerpts } from './histograms.ts';
+import { listNextSteps, listRemedies } from './steps.ts';
 
-export type SavedAssessment = {
-  readonly level: Level;
-  /** One line, without a final period. */
-  readonly headline: string;
+/** The headline is one line, without a final period. */
+export type SavedAssessment = Report & {
   readonly findings: readonly SavedFinding[];
   /** The first `gaps`, with their steps. If there is no problem, the first one is the headline. */
   readonly questions: readonly OpenQuestion[];
@@ -65,9 +65,12 @@ export function assessSavedCluster(saved: SavedCluster): SavedAssessment {
     ...facts.members.flatMap((member) => listUnclearFigures(member, facts, saved)),
   ].filter(isPresent);
   const worst = getNotesLevel(findings);
+  const level = worst === 'ok' && gaps.length > 0 ? 'unknown' : worst;
   return {
-    level: worst === 'ok' && gaps.length > 0 ? 'unknown' : worst,
+    level,
+    isIncomplete: gaps.length > 0,
     headline: buildHeadline({ findings, questions, gaps, members }, saved, facts),
+    steps: [...listRemedies(findings), ...listNextSteps(level, questions)],
     findings,
     questions,
     gaps,
