@@ -56,7 +56,8 @@ function isMemberDirectory(directory: string): boolean {
 
 async function inspectFile(path: string, { onProgress, tap }: InspectOptions): Promise<Inspection> {
   const name = basename(path);
-  if (isWalFile(name)) return { path, kind: 'log', log: await readWal(dirname(path), [name], onProgress, true) };
+  if (isWalFile(name))
+    return { path, kind: 'log', log: await readWal(dirname(path), [name], onProgress, { isExcerpt: true }) };
   if (raftSnapshotName.test(name)) {
     const text = 'This is a raft snapshot, which has no keys. Pass its data directory instead.';
     return { path, kind: 'unread', why: { broken: false, fileType: 'a raft snapshot', text } };

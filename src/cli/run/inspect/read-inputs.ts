@@ -42,19 +42,19 @@ export async function readInputs(
 ): Promise<Inputs> {
   const texts = createTextReaders(paths, trackRecording);
   const opened: OpenedPath[] = [];
-  const open = async (path: string, isNamed: boolean) => {
+  const open = async (path: string, { isNamed }: { readonly isNamed: boolean }) => {
     const result = await openPath(path, isNamed, texts, { walDir, onProgress: trackRead(path) });
     if (result !== undefined) opened.push(result);
     return result?.inspection;
   };
   for (const path of paths) {
-    const own = await open(path, true);
+    const own = await open(path, { isNamed: true });
     if (walDir !== undefined && own?.kind !== 'member')
       throw new UsageError('--wal-dir', 'it applies to a data directory', `${path} is not one`);
     if (path === standardInput || walDir !== undefined || own?.kind === 'unread') continue;
     if (!statSync(path).isDirectory()) continue;
     for (const found of listPaths(path, own !== undefined, texts)) {
-      if (opened.length < maxDataPaths) await open(found, false);
+      if (opened.length < maxDataPaths) await open(found, { isNamed: false });
       else texts.addUnread(`${path}: it has more than ${maxDataPaths} snapshots: pass fewer at a time`);
     }
   }

@@ -66,11 +66,11 @@ async function startListing(
   requested: KeyListQuery['prefixes'],
   doubt: string | undefined,
 ) {
-  const fetchRevision = async (prefix: Uint8Array, serializable: boolean) => {
+  const fetchRevision = async (prefix: Uint8Array, { serializable = true } = {}) => {
     const key = prefix.length === 0 ? unboundedKey : prefix;
     return (await client(member.id).values({ key, limit: 0, want: 'count', serializable }, deadlineMs)).revision;
   };
-  const results = await Promise.allSettled(requested.map((prefix) => fetchRevision(prefix, true)));
+  const results = await Promise.allSettled(requested.map((prefix) => fetchRevision(prefix)));
   const failures = results.flatMap((result) => (result.status === 'rejected' ? [result.reason] : []));
   const prefixes = requested.filter((_, index) => results[index]?.status === 'fulfilled');
   const [first] = prefixes;
@@ -81,8 +81,8 @@ async function startListing(
   const isResourceRead = prefixes.some((prefix) => escapeKey(prefix).startsWith('/'));
   const notes = denial === undefined || isResourceRead ? [] : [`${capitalize(denial)}.`];
   const problem = doubt ?? (isResourceRead ? denial : undefined);
-  const probe = () => fetchRevision(first, doubt !== undefined);
-  return { revision: await fetchRevision(first, true), prefixes, notes, problem, probe };
+  const probe = () => fetchRevision(first, { serializable: doubt !== undefined });
+  return { revision: await fetchRevision(first), prefixes, notes, problem, probe };
 }
 
 /** Returns the range of keys that have the prefix and sort after `after`, or no range if there can be none. */
@@ -134,5 +134,5 @@ async function* sortKeys(pages: Pages, { order, withSizes }: KeyQuery, onCount: 
   } finally {
     onCount(undefined);
   }
-  yield* table.sorted(order, withSizes ? ['size', 'writes', 'revision'] : ['writes', 'revision'], false);
+  yield* table.sorted(order, withSizes ? ['size', 'writes', 'revision'] : ['writes', 'revision']);
 }

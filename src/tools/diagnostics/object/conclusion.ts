@@ -4,7 +4,7 @@ import { readBytesField } from '../../../etcd/files/protobuf-fields.ts';
 import { formatBytes, formatInteger } from '../../../util/format.ts';
 import { isRecord } from '../../../util/json.ts';
 import { sumBy } from '../../../util/math.ts';
-import type { Conclusion } from '../diagnostic.ts';
+import type { ArgumentOptions, Conclusion } from '../diagnostic.ts';
 import type { StoredKey } from './etcdctl-output.ts';
 import { newestKubernetesMinor } from './protobuf/definitions.ts';
 import { hasNumberedField } from './protobuf/wire-format.ts';
@@ -56,7 +56,7 @@ export type ObjectData =
   ObjectDescription | { readonly objects: readonly (ObjectDescription & Pick<ObjectReport, 'notes'>)[] };
 
 export function reportObject(stored: StoredKey, showValue: boolean): ObjectReport {
-  const description = describeObject(stored, showValue);
+  const description = describeObject(stored, { showValue });
   return { description, notes: buildNotes(description, stored.value), document: formatDocument(description) };
 }
 
@@ -136,7 +136,10 @@ function summarize({ kind, metadata, encryptedBy, bytes, encoding }: ObjectDescr
 }
 
 /** Includes the body only with `showValue`, and never for a Secret. */
-export function describeObject(stored: StoredKey, showValue: boolean): ObjectDescription {
+export function describeObject(
+  stored: StoredKey,
+  { showValue }: Pick<ArgumentOptions, 'showValue'>,
+): ObjectDescription {
   const { key, value, createRevision, modRevision, version, lease } = stored;
   const envelope = parseStoredValue(value);
   const { encoding } = envelope;
@@ -176,7 +179,7 @@ export function describeObject(stored: StoredKey, showValue: boolean): ObjectDes
 /** Returns why a value's exact bytes cannot be printed, or undefined if `--show-value` would hide no part of it. */
 export function explainHiddenValue(key: string, value: Uint8Array): string | undefined {
   try {
-    const { bodyNotShown, object, body } = describeObject({ key, value }, true);
+    const { bodyNotShown, object, body } = describeObject({ key, value }, { showValue: true });
     return findRedactedPath(object ?? body) === undefined ? bodyNotShown : 'parts of it could contain a Secret';
   } catch {
     return unreadable.bodyNotShown;

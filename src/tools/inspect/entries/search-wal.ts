@@ -78,7 +78,10 @@ export function createWalSearch(
     if (options.withValues) untimedBytes += match.bytes;
   });
 
-  async function* readPast(allFiles: readonly string[], canStop: boolean): AsyncGenerator<readonly DetailedEntry[]> {
+  async function* readPast(
+    allFiles: readonly string[],
+    { canStop }: { readonly canStop: boolean },
+  ): AsyncGenerator<readonly DetailedEntry[]> {
     const skippedByTime =
       leases === undefined ? await countFilesBefore({ directory, files: allFiles }, filter.from) : 0;
     const files = allFiles.slice(
@@ -90,7 +93,7 @@ export function createWalSearch(
     isPartial = files.length < allFiles.length || skipBelow > Math.max(1, parseFirstIndex(files[0] ?? ''));
     const isLive = findFileLock(join(directory, files.at(-1) ?? '')) !== undefined;
     let reportedBytes = 0;
-    for (const bytes of readWalFiles(directory, files, isLive, commitBuffer.visitor, wal.isExcerpt)) {
+    for (const bytes of readWalFiles(directory, files, commitBuffer.visitor, { isLive, isExcerpt: wal.isExcerpt })) {
       if (bytes - reportedBytes < batchSize.bytes) continue;
       reportedBytes = bytes;
       onProgress(bytes);
@@ -128,7 +131,7 @@ export function createWalSearch(
     const past = includePast || leases !== undefined ? files : files.slice(-1);
     // The follower stops at a break and waits there forever, so the entries behind it are not new.
     const isStuck = () => commitBuffer.hasBreakIn(files.at(-1));
-    for await (const batch of readPast(past, false))
+    for await (const batch of readPast(past, { canStop: false }))
       yield batch.filter(({ index }) => includePast || (index > start && !isStuck()));
     if (!isStuck()) yield* pollEntries(follower, startedAt, onGap);
   }
@@ -150,7 +153,7 @@ export function createWalSearch(
   }
 
   return {
-    readPast: () => readPast(wal.files, true),
+    readPast: () => readPast(wal.files, { canStop: true }),
     follow,
     /** Describes the part of the existing WAL that has been read. */
     getCoverage: (): WalCoverage => ({

@@ -54,7 +54,7 @@ async function readFileTime(
     return true;
   };
   function* readUntilDone(): Generator<void> {
-    for (const _ of readWalFiles(wal.directory, [file], false, { add, onCorrupt: () => undefined })) {
+    for (const _ of readWalFiles(wal.directory, [file], { add, onCorrupt: () => undefined })) {
       if (isDone) return;
       yield;
     }
@@ -84,7 +84,7 @@ async function findLastValue({ directory, files }: WalFiles, read: (record: WalR
     }
   };
   for (const file of files.toReversed()) {
-    await runInSlices(readWalFiles(directory, [file], false, { add, onCorrupt: () => undefined }));
+    await runInSlices(readWalFiles(directory, [file], { add, onCorrupt: () => undefined }));
     if (found !== undefined) break;
   }
   return found;

@@ -76,7 +76,7 @@ export function createKeyTable() {
     increment: (row: number, stat: KeyStat, amount: number): void =>
       set(row, columns[stat], get(row, columns[stat]) + amount),
     /** Yields sorted pages with the requested stats. A key with zero writes is deleted. */
-    *sorted(order: KeyOrder, stats: readonly KeyStat[], withDeleted: boolean): Generator<readonly ListedKey[]> {
+    *sorted(order: KeyOrder, stats: readonly KeyStat[], { withDeleted = false } = {}): Generator<readonly ListedKey[]> {
       const exists = (row: number) => get(row, columns.writes) > 0;
       const byStat = (column: number) => (a: number, b: number) => get(b, column) - get(a, column) || byName(a, b);
       const sorted = Uint32Array.from({ length: rows }, (_, row) => row)

@@ -44,7 +44,7 @@ export async function listKeysInFile(
   const problem =
     database.getProblem() ??
     (unreadable > 0 ? `${path} is damaged: ${unreadable} revisions cannot be read` : undefined);
-  return { source: path, revision, pages: table.sorted(order, stats, withDeleted), notes: [], problem };
+  return { source: path, revision, pages: table.sorted(order, stats, { withDeleted }), notes: [], problem };
 }
 
 /** Returns a function that finds a key's row, and adds one for a new key. */

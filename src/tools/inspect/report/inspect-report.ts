@@ -89,7 +89,7 @@ const toArchiveRows = ({ packing, entry }: ArchiveInfo): StatRow[] => [
 
 const toOutlineRows = (outline: DatabaseOutline): StatRow[] => [
   ['database', formatBytes(outline.fileBytes)],
-  toChecksumRow(outline, false),
+  toChecksumRow(outline),
 ];
 
 function toSnapshotRow({ snapshots }: DataDirSummary): StatRow {
@@ -138,13 +138,13 @@ function formatVersion({ clusterVersion, storageVersion }: DatabaseSummary): str
 
 /** The rows that matter for a restore. */
 function toRestoreRows(database: DatabaseSummary): StatRow[] {
-  const checksumRow = toChecksumRow(database, database.faults.count > 0);
+  const checksumRow = toChecksumRow(database, { hasCorruptPages: database.faults.count > 0 });
   if (isUnreadable(database)) return [checksumRow];
   return [checksumRow, ['hash', database.hash.toString(16).padStart(8, '0'), ...formatTotalKeys(database)]];
 }
 
 /** A damaged file can have lost its checksum too, so --skip-hash-check is not suggested for it. */
-function toChecksumRow(outline: DatabaseOutline, hasCorruptPages: boolean): StatRow {
+function toChecksumRow(outline: DatabaseOutline, { hasCorruptPages = false } = {}): StatRow {
   const { checksum } = outline;
   const isDamaged = hasCorruptPages || describeSizeFault(outline) !== undefined;
   return ['checksum', ...(checksum === 'none' && isDamaged ? ['none'] : checksumTexts[checksum])];

@@ -73,7 +73,7 @@ export function parseRowCells(kind: RowKind, cells: RowCells, origin: RowOrigin)
   if (kind === 'member') return parseMember(cells, memberId, origin);
   const value = read(kind);
   if (value === undefined) return [createCellGap(origin, kind)];
-  if (kind === 'health') return [toHealthRecord(endpoint, value === 'true', took, errors)];
+  if (kind === 'health') return [toHealthRecord(endpoint, { isHealthy: value === 'true', took, error: errors })];
   if (kind === 'alarm')
     return [{ kind: 'alarms', alarms: parseAlarms(`memberID:${BigInt(`0x${memberId ?? 0}`)} alarm:${value}`) }];
   const [revision, compactRevision] = [toNumber(read('revision')), toNumber(read('compactRevision'))];

@@ -51,7 +51,7 @@ function parseResponse(value: JsonObject, place: string): readonly SavedRecord[]
   if (isRecord(Status)) return parseStatus(toText(Endpoint), Status, place);
   if (isRecord(HashKV)) return parseHash(toText(Endpoint), HashKV, place);
   if (typeof health === 'boolean' && endpoint !== undefined)
-    return [toHealthRecord(toText(endpoint), health, toText(took), toText(error))];
+    return [toHealthRecord(toText(endpoint), { isHealthy: health, took: toText(took), error: toText(error) })];
   if (isRecord(header) && value.raftIndex !== undefined) return parseStatus('', value, place);
   if (Array.isArray(members) && members.length <= maxElements && members.every((member) => hasKey(member, 'ID')))
     return [...members.flatMap((member) => parseMember(member, isDecimal(header), place)), ...parseCluster(header)];
@@ -72,9 +72,9 @@ function parseStatus(endpoint: string, fields: JsonObject, place: string): reado
   const omitted = (value: string) => (isWhole ? value : undefined);
   const cells = {
     endpoint,
-    id: toId(getNested(header, 'member_id'), isDecimal(header)),
+    id: toId(getNested(header, 'member_id'), { isDecimalId: isDecimal(header) }),
     version: toText(fields.version),
-    leader: leader === undefined ? omitted('0') : toId(leader, isDecimal(header)),
+    leader: leader === undefined ? omitted('0') : toId(leader, { isDecimalId: isDecimal(header) }),
     term: toCell(fields.raftTerm) ?? omitted('0'),
     raftIndex: toCell(fields.raftIndex),
     appliedIndex: toCell(fields.raftAppliedIndex) ?? omitted(toCell(fields.raftIndex) ?? ''),
@@ -105,22 +105,22 @@ function parseMember(member: JsonObject, isDecimalId: boolean, place: string): r
   // etcdctl 3.5 misspells the key with --hex.
   const { ID, name, peerURLs, clientURLS, clientURLs = clientURLS, isLearner } = member;
   const urls = { peerUrls: toTexts(peerURLs).join(), clientUrls: toTexts(clientURLs).join() };
-  const cells = { id: toId(ID, isDecimalId), name: toText(name), ...urls, learner: String(isLearner === true) };
+  const cells = { id: toId(ID, { isDecimalId }), name: toText(name), ...urls, learner: String(isLearner === true) };
   return parseRowCells('member', cells, { place });
 }
 
 function parseAlarm({ memberID, alarm = 0 }: JsonObject) {
   const name = typeof alarm === 'number' ? (['NONE', ...knownAlarms][alarm] ?? alarm) : toText(alarm);
-  return parseAlarms(`memberID:${BigInt(`0x${toId(memberID, true) ?? 0}`)} alarm:${name}`);
+  return parseAlarms(`memberID:${BigInt(`0x${toId(memberID, { isDecimalId: true }) ?? 0}`)} alarm:${name}`);
 }
 
 function parseCluster(header: unknown): readonly SavedRecord[] {
-  const clusterId = toId(getNested(header, 'cluster_id'), isDecimal(header));
+  const clusterId = toId(getNested(header, 'cluster_id'), { isDecimalId: isDecimal(header) });
   return clusterId === undefined ? [] : [{ kind: 'cluster', clusterId }];
 }
 
 /** Returns undefined for a masked id. */
-function toId(value: unknown, isDecimalId = false): string | undefined {
+function toId(value: unknown, { isDecimalId = false } = {}): string | undefined {
   const digits = toText(value);
   if (isDecimalId && /^\d{1,20}$/.test(digits)) return BigInt(digits).toString(16);
   return /^(?:0x)?0*([\da-f]{1,16})$/.exec(digits)?.[1];

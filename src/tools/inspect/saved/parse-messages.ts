@@ -14,7 +14,7 @@ export function parseProbeReply(text: string, endpoint: string): readonly SavedR
   const isHealthy = health?.[1] === 'true' || check?.[1] === '+';
   const reason = health?.[2] ?? check?.[3] ?? '';
   const alarm = /^(?:ALARM|alarm activated:) (NOSPACE|CORRUPT)/.exec(reason)?.[1];
-  return [alarm ? toAlarms(`alarm:${alarm}`) : toHealthRecord(endpoint, isHealthy, '', reason)];
+  return [alarm ? toAlarms(`alarm:${alarm}`) : toHealthRecord(endpoint, { isHealthy, error: reason })];
 }
 
 const toAlarms = (text: string): SavedRecord => ({ kind: 'alarms', alarms: parseAlarms(text) });
@@ -32,8 +32,8 @@ export function findEmbeddedRows(text: string, endpoint = ''): SavedRecord[] {
     if (records.length < 50) records.push(toAlarms(`${/^\d+$/.test(id) ? `memberID:${id}` : ''} alarm:${name}`));
   if (text.includes(' is unhealthy') && isAboutEtcd(text))
     for (const [, address = '', error = ''] of text.slice(0, 4000).matchAll(unhealthy))
-      records.push(toHealthRecord(address, false, '', error));
-  return /"health\\?": ?\\?"false/.test(text) ? [...records, toHealthRecord(endpoint, false, '', '')] : records;
+      records.push(toHealthRecord(address, { isHealthy: false, error }));
+  return /"health\\?": ?\\?"false/.test(text) ? [...records, toHealthRecord(endpoint, { isHealthy: false })] : records;
 }
 
 /** Also finds etcd's errors, in text that is known to be output. In any other text, the log reader quotes them. */
@@ -43,7 +43,7 @@ export function findDecisiveMessages(text: string, endpoint = ''): readonly Save
     if (regex.test(text) || text.includes(`alarm:${name}`)) records.push(toAlarms(`alarm:${name}`));
   const [failure] = etcdErrors.noLeader.exec(text) ?? [];
   if (failure === undefined || records.some(({ kind }) => kind === 'health')) return records;
-  return [...records, toHealthRecord(endpoint, false, '', failure)];
+  return [...records, toHealthRecord(endpoint, { isHealthy: false, error: failure })];
 }
 
 /** etcdctl reports most connection errors as a timeout, and logs the reason separately. */

@@ -5,7 +5,8 @@ import { type SavedRecord, toHealthRecord } from './records.ts';
 /** Parses a line of etcdctl's simple format or of its stderr. Returns undefined for any other line. */
 export function parseSimpleLine(line: string, place: string): readonly SavedRecord[] | undefined {
   const health = /^(\S+) is (un)?healthy: (?:successfully|failed to) [\w ]+(?:: (?:took = )?(.*))?/.exec(line);
-  if (health) return [toHealthRecord(health[1] ?? '', health[2] === undefined, health[3] ?? '', health[3] ?? '')];
+  if (health)
+    return [toHealthRecord(health[1] ?? '', { isHealthy: health[2] === undefined, took: health[3], error: health[3] })];
   const [, endpoint, error = ''] = /^Failed to get the (?:status|hash) of endpoint (\S+) \((.*?)\)?$/.exec(line) ?? [];
   // A member that refuses to hash a compacted or future revision is not at fault.
   if (error.includes('required revision')) return [{ kind: 'gap', reason: `${endpoint} returned no hash (${error})` }];
@@ -14,14 +15,14 @@ export function parseSimpleLine(line: string, place: string): readonly SavedReco
   if (!line.includes(', ')) return undefined;
   // A comma without a space separates the URLs of one cell.
   const cells = line.split(/,(?!https?:|unixs?:)/, 99).map((cell) => cell.trim());
-  return parseRowByForm(cells, place, false);
+  return parseRowByForm(cells, place);
 }
 
 /** Parses a row without a header. Cells are found by their form, as each release has other columns. */
 export function parseRowByForm(
   cells: readonly string[],
   place: string,
-  isCut: boolean,
+  { isCut = false } = {},
 ): readonly SavedRecord[] | undefined {
   const found = parseKnownRow(cells, place, isCut);
   return found && isCut ? [...found, createRowGap(place)] : found;

@@ -110,14 +110,15 @@ export function parseBarredRow(
   const isWhole = cells.length === header?.columns.length;
   if (header !== undefined && named !== undefined && (isWhole || (cells.length < header.columns.length && isCut))) {
     if (countReadable(named) === 0) return [createRowGap(place)];
-    return addGap(parseNamedRow(named, header, place, isCut), isCut, place);
+    const records = parseNamedRow(named, header, place, { isCut });
+    return isCut ? addGap(records, place) : records;
   }
-  const found = parseRowByForm(cells, place, isCut);
-  return header === undefined ? found : addGap(found ?? [], true, place);
+  const found = parseRowByForm(cells, place, { isCut });
+  return header === undefined ? found : addGap(found ?? [], place);
 }
 
-const addGap = (records: readonly SavedRecord[], isDamaged: boolean, place: string): readonly SavedRecord[] =>
-  isDamaged && !records.some(({ kind }) => kind === 'gap') ? [...records, createRowGap(place)] : records;
+const addGap = (records: readonly SavedRecord[], place: string): readonly SavedRecord[] =>
+  records.some(({ kind }) => kind === 'gap') ? records : [...records, createRowGap(place)];
 
 const nameCells = (cells: readonly string[], { columns }: TableHeader): RowCells =>
   Object.fromEntries(columns.flatMap((column, index) => (column === undefined ? [] : [[column, cells[index]]])));
@@ -125,7 +126,7 @@ const nameCells = (cells: readonly string[], { columns }: TableHeader): RowCells
 const countReadable = (cells: RowCells): number =>
   Object.entries(cells).filter(([column, cell]) => hasCellForm(column as ColumnName, cell)).length;
 
-function parseNamedRow(cells: RowCells, { kind, columns }: TableHeader, place: string, isCut: boolean) {
+function parseNamedRow(cells: RowCells, { kind, columns }: TableHeader, place: string, { isCut = false } = {}) {
   const last = kind === 'status' ? 'raftIndex' : 'clientUrls';
   const isOldClient = !isCut && columns.at(-1) === last && !columns.includes('learner') && !columns.includes('errors');
   return parseRowCells(kind, cells, { place, isOldClient });
@@ -145,11 +146,11 @@ export function parseSpacedRow(
   const header = knownHeader ?? (isTalos ? talosStatus : undefined);
   if (header === undefined && !/\d [kMG]?B\s|\s(?:un)?started\s+\S*\s*http/.test(line)) return undefined;
   const words: string[] = line.match(/[\d.]{1,9} [kMGTPE]?B\b(?: \([\d.]{1,9}%\))?|\S+/g) ?? [];
-  if (header === undefined) return parseRowByForm(words, place, false);
+  if (header === undefined) return parseRowByForm(words, place);
   const cells = alignWords(words, header);
   const needed = { status: 3, member: 2, health: 2, hash: 2, alarm: 1 }[header.kind];
   const isRow = countReadable(cells) >= needed && (header.kind !== 'alarm' || hasCellForm('alarm', cells.alarm));
-  return isRow ? parseNamedRow(cells, header, place, false) : undefined;
+  return isRow ? parseNamedRow(cells, header, place) : undefined;
 }
 
 /** An empty cell leaves no word, so a column that can be empty takes a word only if it fits. */

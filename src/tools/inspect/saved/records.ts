@@ -64,8 +64,15 @@ export const selectRecords = <Kind extends SavedRecord['kind']>(records: readonl
 
 const unitSeconds: Readonly<Record<string, number>> = { ms: 1e-3, s: 1 };
 
-/** `error` is '' for a healthy endpoint. `took` is a Go duration. */
-export function toHealthRecord(endpoint: string, isHealthy: boolean, took: string, error: string): SavedRecord {
+type EndpointHealth = {
+  readonly isHealthy: boolean;
+  /** A Go duration. */
+  readonly took?: string | undefined;
+  readonly error?: string | undefined;
+};
+
+/** The record's `error` is '' for a healthy endpoint. */
+export function toHealthRecord(endpoint: string, { isHealthy, took = '', error = '' }: EndpointHealth): SavedRecord {
   const [, value, unit = ''] = /^(\d+(?:\.\d+)?)([m\u00b5]?s)$/.exec(took) ?? [];
   const seconds = value === undefined ? undefined : Number(value) * (unitSeconds[unit] ?? 1e-6);
   return { kind: 'health', endpoint, seconds, error: isHealthy ? '' : error.trim() || 'unhealthy' };

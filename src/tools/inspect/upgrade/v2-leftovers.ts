@@ -90,7 +90,7 @@ async function scanWal(directory: string) {
   const onCorrupt = (file: string) => {
     throw new Error(`${join(directory, file)} is damaged`);
   };
-  await runInSlices(readWalFiles(directory, listWalFiles(directory), true, { add, onCorrupt }));
+  await runInSlices(readWalFiles(directory, listWalFiles(directory), { add, onCorrupt }, { isLive: true }));
   // etcd starts from the newest snapshot that the WAL records as committed.
   const snapshotIndex = snapshots.findLast((index) => index <= committed) ?? 0;
   if (snapshotIndex < found.purgedIndex) throw new Error(`the WAL in ${directory} is incomplete`);

@@ -22,16 +22,19 @@ export type WalVisitor = {
   readonly onCorrupt: (file: string, offset: number, kind: BreakKind) => void;
 };
 
-/**
- * Yields the total bytes read after each record, and reports every break in the records. `isLive` means that etcd can
- * be appending to the last file, and `isExcerpt` that later files can exist.
- */
+type WalReadOptions = {
+  /** etcd can be appending to the last file. */
+  readonly isLive?: boolean | undefined;
+  /** Later files can exist. */
+  readonly isExcerpt?: boolean | undefined;
+};
+
+/** Yields the total bytes read after each record, and reports every break in the records. */
 export function* readWalFiles(
   directory: string,
   files: readonly string[],
-  isLive: boolean,
   visitor: WalVisitor,
-  isExcerpt = false,
+  { isLive = false, isExcerpt = false }: WalReadOptions = {},
 ): Generator<number, number> {
   let bytes = 0;
   /** The end of the previous file, unless a break was reported there. */

@@ -24,12 +24,13 @@ export async function readWal(
   directory: string,
   files: readonly string[],
   onProgress: OnProgress = () => undefined,
-  isExcerpt = false,
+  { isExcerpt = false } = {},
 ): Promise<WalSummary> {
   const newest = files.at(-1);
   const lock = newest === undefined ? undefined : findFileLock(join(directory, newest));
   const collector = createWalCollector(await findWalCluster(directory, files));
-  const bytes = await runInSlices(readWalFiles(directory, files, lock !== undefined, collector, isExcerpt), onProgress);
+  const options = { isLive: lock !== undefined, isExcerpt };
+  const bytes = await runInSlices(readWalFiles(directory, files, collector, options), onProgress);
   return { files, bytes, lock, ...collector.result() };
 }
 

@@ -37,7 +37,7 @@ export async function replayMembers({ paths, snapshots, log, database }: DataDir
     if (details?.memberId !== undefined) changes.set(entry.index, details);
     return true;
   };
-  await runInSlices(readWalFiles(paths.wal, wal.files, true, { add, onCorrupt: () => undefined }));
+  await runInSlices(readWalFiles(paths.wal, wal.files, { add, onCorrupt: () => undefined }, { isLive: true }));
   const initial = snapshot ? parseV2Members(readRegularFile(join(paths.snap, snapshot.name))) : [];
   return [...changes.values()].reduce(applyChange, initial);
 }

@@ -54,7 +54,7 @@ export const createStage = <Id extends StageId>(
   id: Id,
   title: string,
   steps: readonly Optional<RescueStep>[],
-  isDone = false,
+  { isDone = false } = {},
 ): Stage<Id> => ({ id, title, isDone, steps: steps.filter(isPresent) });
 
 export const stopRescue = (

@@ -58,7 +58,7 @@ function listRemovalStages(
 ): Stage[] {
   const { target, via } = context;
   const title = `Remove ${target.label} from the cluster`;
-  if (member === undefined) return target.sample.id === '' ? [] : [createStage('remove', title, [], true)];
+  if (member === undefined) return target.sample.id === '' ? [] : [createStage('remove', title, [], { isDone: true })];
   const { snapshot, snapshotPath } = evidence;
   const isSaved =
     snapshot?.isRestorable === true &&
@@ -72,7 +72,7 @@ function listRemovalStages(
     undo: 'Delete the file.',
   });
   return [
-    createStage('snapshot', 'Save a snapshot', [save], isSaved),
+    createStage('snapshot', 'Save a snapshot', [save], { isDone: isSaved }),
     createStage('remove', title, pickProcedure(evidence).remove?.(context) ?? [createRemoveStep(context)]),
   ];
 }
@@ -88,13 +88,10 @@ function listJoinStages(
   const procedure = pickProcedure(evidence);
   const fence = phase === 'add' || phase === 'join' ? fenceOccupant(evidence, context) : undefined;
   const join = (...first: readonly Optional<string>[]) =>
-    createStage(
-      'join',
-      `Start ${label} without its old data`,
-      [...first, ...procedure.join(context)],
-      isPast(phase, 'join'),
-    );
-  const hash = createHashStage(evidence, false);
+    createStage('join', `Start ${label} without its old data`, [...first, ...procedure.join(context)], {
+      isDone: isPast(phase, 'join'),
+    });
+  const hash = createHashStage(evidence, { isDue: false });
   if (procedure.addsMember(isNewHost))
     return [
       fence,
@@ -119,7 +116,7 @@ function listJoinStages(
     });
   return [
     fence,
-    createStage('add', `Add ${label} as a learner`, [add], isPast(phase, 'add')),
+    createStage('add', `Add ${label} as a learner`, [add], { isDone: isPast(phase, 'add') }),
     join(),
     createStage('promote', `Promote ${label}`, [promote]),
     hash,

@@ -67,13 +67,13 @@ export function planRebuild(
     stages: [
       ...stages,
       ...(others.length > 0 ? [createStage('rejoin', `${formatRejoinTitle(others)} (etcdoc rescue member)`, [])] : []),
-      createHashStage(evidence, false),
+      createHashStage(evidence, { isDue: false }),
     ],
     // Without a shell there is no work directory, so a later run cannot tell that a restore took place.
     notes: [
       adviseUncommitted(evidence, source),
       space.summary && `The remaining steps need ${space.summary}`,
-      !hasShell && describeClientRestart(evidence, false),
+      !hasShell && describeClientRestart(evidence),
     ].filter(isPresent),
     rerun: rebuild.rerun,
   };

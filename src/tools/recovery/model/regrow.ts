@@ -67,7 +67,7 @@ export function planRegrowth(evidence: QuorumEvidence): RescueGuide | undefined 
   const missing = listMissingVoters(evidence, view, self);
   const stages = listStages(evidence, { host, view, self, missing });
   const headline = formatHeadline(view, stages);
-  const restartClients = describeClientRestart(evidence, progress.isBumped);
+  const restartClients = describeClientRestart(evidence, { isBumped: progress.isBumped });
   if (stages.every((stage) => stage.isDone))
     return {
       result: 'done',
@@ -208,16 +208,16 @@ function listStages(evidence: QuorumEvidence, { host, view, self, missing }: Reg
     command: buildEtcdocCommand(evidence, sh`rescue member ${label} --peer-url ${sample.peerUrls.join()}`),
   }));
   return [
-    files.work?.copy && createStage('copy', `Copy the old data to ${files.work.copy.path}`, [], true),
-    createStage('install', 'Restore the data as a new cluster', [], true),
+    files.work?.copy && createStage('copy', `Copy the old data to ${files.work.copy.path}`, [], { isDone: true }),
+    createStage('install', 'Restore the data as a new cluster', [], { isDone: true }),
     { ...createStartStage(self, host, service?.start), isDone: view !== undefined },
     oldMembers.length > 0 && fenceOldCluster(evidence, oldMembers),
     view && createRepairStage(evidence, view),
     view && createUnforceStage(view),
     view && createDisarmStage(evidence, view),
     listFormerMembers(files).length > 1 &&
-      createStage('rejoin', formatRejoinTitle(missing), rejoin, missing.length === 0),
-    createHashStage(evidence, view !== undefined && missing.length === 0),
+      createStage('rejoin', formatRejoinTitle(missing), rejoin, { isDone: missing.length === 0 }),
+    createHashStage(evidence, { isDue: view !== undefined && missing.length === 0 }),
   ].filter(isPresent);
 }
 
@@ -250,7 +250,7 @@ export function warnAboutOldMembers(members: readonly RescueTarget[]): string[] 
   ];
 }
 
-export function describeClientRestart({ distribution, view }: RescueEvidence, isBumped: boolean): string {
+export function describeClientRestart({ distribution, view }: RescueEvidence, { isBumped = false } = {}): string {
   const isKubernetes = getDistributionProfile(distribution).bundlesEtcd || view?.controlPlane !== undefined;
   if (isBumped)
     return isKubernetes

@@ -129,7 +129,7 @@ function concludeReplacement(evidence: ReplacementEvidence, member: MemberView):
       where: 'to find the cause',
       command: buildEtcdocCommand(evidence, 'check'),
     });
-  const hash = createHashStage(evidence, true);
+  const hash = createHashStage(evidence, { isDue: true });
   if (!hash.isDone) {
     const differs = hashes?.level === 'critical';
     const headline = differs

@@ -151,13 +151,13 @@ export function buildSnapshotCommands(
 }
 
 /** The comparison counts only once the cluster has all of its members. */
-export function createHashStage(evidence: RescueEvidence, isDue: boolean): Stage {
+export function createHashStage(evidence: RescueEvidence, { isDue }: { readonly isDue: boolean }): Stage {
   const hashes = isDue ? evidence.hashes : undefined;
   const title = 'Compare the hashes of all members';
   if (hashes === undefined) return createStage('hash', title, []);
-  if (hashes.level === 'ok') return createStage('hash', `${title}: ${hashes.headline}`, [], true);
+  if (hashes.level === 'ok') return createStage('hash', `${title}: ${hashes.headline}`, [], { isDone: true });
   if (hashes.obstacle)
-    return createStage('hash', `The hashes cannot be compared, because ${hashes.obstacle}`, [], true);
+    return createStage('hash', `The hashes cannot be compared, because ${hashes.obstacle}`, [], { isDone: true });
   const details = { command: buildEtcdocCommand(evidence, 'diagnose hashkv') };
   return createStage('hash', title, [capitalize(hashes.headline), details]);
 }

@@ -68,8 +68,8 @@ const additions: readonly Partial<Detail>[] = [
 ];
 
 export function formatGuideText(guide: RescueGuide, showsAll = false): PrintableText {
-  if (showsAll) return cleanLines(joinSections(listAllSections(guide), true));
-  const format = (detail: Detail) => joinSections(listScreenSections(guide, detail), detail.hasGaps);
+  if (showsAll) return cleanLines(joinSections(listAllSections(guide), { hasGaps: true }));
+  const format = (detail: Detail) => joinSections(listScreenSections(guide, detail), detail);
   // However long its block is, a step names the data that it uses, and the choice to rebuild comes with a caution.
   let detail: Detail = { ...leastDetail, ...(guide.begin === undefined ? { sources: 'chosen' } : { maxCautions: 1 }) };
   for (const addition of additions)
@@ -158,7 +158,7 @@ function formatPlan(stages: readonly Stage[], { plan }: Detail): string {
 
 const section = (title: string, body: string): string => body && `${title}\n${body}`;
 
-const joinSections = (sections: readonly string[], hasGaps: boolean): string =>
+const joinSections = (sections: readonly string[], { hasGaps }: Pick<Detail, 'hasGaps'>): string =>
   sections.filter(Boolean).join(hasGaps ? '\n' : '');
 
 /** A quoted argument is never split, so the terminal wraps it. */

@@ -285,7 +285,7 @@ test('a custom resource shows its body as YAML', () => {
       ',"spec":{"size":3}}',
     ),
   );
-  expect(describeObject({ key: undefined, value }, true)).toMatchObject({
+  expect(describeObject({ key: undefined, value }, { showValue: true })).toMatchObject({
     kind: 'Widget',
     metadata: { name: 'w', managedFields: [{ manager: 'ctl', operation: 'Update' }] },
     body: { spec: { size: 3 } },
@@ -294,7 +294,10 @@ test('a custom resource shows its body as YAML', () => {
 
 test.each(['k8s\0\xff\xff', '{"kind":', '', 'plain'])('describes a non-object without an error: %j', (text) => {
   const value = Buffer.from(text, 'latin1');
-  expect(describeObject({ key: '/x', value }, false)).toMatchObject({ encoding: 'other', bytes: value.length });
+  expect(describeObject({ key: '/x', value }, { showValue: false })).toMatchObject({
+    encoding: 'other',
+    bytes: value.length,
+  });
 });
 
 test('gives a clear message for an object that is nested too deeply', async () => {

@@ -82,12 +82,8 @@ test('the entries behind a hole are found, also if etcd is running', async () =>
   change(2, (bytes) => bytes.fill(0, findRecordStart(bytes, 2000), 6000));
   expect(await judge(directory)).toEqual({ ...damaged, last: 30 });
   const kinds: string[] = [];
-  Array.from(
-    readWalFiles(directory, readdirSync(directory), true, {
-      add: () => true,
-      onCorrupt: (_file, _at, kind) => kinds.push(kind),
-    }),
-  );
+  const onCorrupt = (_file: string, _at: number, kind: string) => kinds.push(kind);
+  Array.from(readWalFiles(directory, readdirSync(directory), { add: () => true, onCorrupt }, { isLive: true }));
   expect(kinds).toEqual(['hole']);
 });
 
@@ -163,7 +159,7 @@ test('records that etcd appends during the read are not a hole', () => {
   const whole = readFileSync(path);
   writeFileSync(path, Buffer.from(whole).fill(0, 4096));
   const onCorrupt = () => expect.fail('a break was reported');
-  const read = readWalFiles(directory, readdirSync(directory), true, { add: () => true, onCorrupt });
+  const read = readWalFiles(directory, readdirSync(directory), { add: () => true, onCorrupt }, { isLive: true });
   read.next();
   writeFileSync(path, whole);
   expect([...read].at(-1)).toBe(whole.length - freeBytes);

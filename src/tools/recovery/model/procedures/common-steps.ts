@@ -91,7 +91,7 @@ export function createCopyStage(
   });
   const stopByHand = service === undefined && `Stop etcd on ${self.label}, and make sure that nothing restarts it`;
   const title = `Stop etcd on ${self.label}${local ? ' and copy its data' : ''}`;
-  return createStage('copy', title, [stopByHand, step], isCopied && !isRunning);
+  return createStage('copy', title, [stopByHand, step], { isDone: isCopied && !isRunning });
 }
 
 /** What must hold before the local data is replaced. */
@@ -178,7 +178,10 @@ export const warnIfUnguarded = (guard: Optional<Precondition>): string =>
   guard ? '' : ' Never run it after the rejoin: it cannot check that.';
 
 /** Space for a restore, and for a second copy of its database in the work directory. The data directory can be gone. */
-export function requireRestoreSpace(context: RebuildContext, hasExtraCopy: boolean): Precondition[] {
+export function requireRestoreSpace(
+  context: RebuildContext,
+  { hasExtraCopy }: { readonly hasExtraCopy: boolean },
+): Precondition[] {
   const { host, from, local, hasWorkDisk, restoreBytes } = context;
   const extraBytes = hasExtraCopy ? ((from ?? local)?.database?.fileBytes ?? 0) : 0;
   const { workDir, data } = toShellPaths(host);

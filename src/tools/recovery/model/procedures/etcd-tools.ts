@@ -32,7 +32,7 @@ export function rebuildWithEtcdutl(context: RebuildContext, service: EtcdService
   );
   return [
     ...(tool.stage ? [tool.stage] : []),
-    createStage('copy', copy.title, [saveFlags, ...copy.steps], copy.isDone),
+    createStage('copy', copy.title, [saveFlags, ...copy.steps], { isDone: copy.isDone }),
     createStage('restore', 'Restore the data as a new cluster', [createRestoreStep(context, tool)]),
     createStage('install', 'Put the restored data in place', [
       !local && `If etcd does not run as root, first make its user the owner of ${dataDir}`,

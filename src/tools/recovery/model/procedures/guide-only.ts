@@ -25,7 +25,7 @@ export const createGuideProcedure = (quorumHint: string, memberHint: string): Re
 export function createLiveCopyStage(context: RebuildContext): Stage<'copy'> {
   const { self, host, local, isCopied } = context;
   const title = `Copy the data of ${self.label}`;
-  if (isCopied) return createStage('copy', title, [], true);
+  if (isCopied) return createStage('copy', title, [], { isDone: true });
   const { requires, commands } = describeCopy(context);
   const step = renderStep({
     host: self,

@@ -71,7 +71,11 @@ function createRestoreStep(root: string, context: RebuildContext): GuardedStep {
   return renderStep({
     host: self,
     paths: host,
-    requires: [...listInstallPreconditions(context), ...archive.requires, ...requireRestoreSpace(context, !hasArchive)],
+    requires: [
+      ...listInstallPreconditions(context),
+      ...archive.requires,
+      ...requireRestoreSpace(context, { hasExtraCopy: !hasArchive }),
+    ],
     commands: [
       ...archive.commands,
       linkSource(context),

@@ -70,7 +70,7 @@ function createBackupRestoreStep(context: RebuildContext, { path }: DataFile): G
     requires: [
       ...requireUnrestored(context),
       { test: `a=${archive}; tar -tzf "$a" > /dev/null`, failure: 'the archive is unreadable' },
-      ...requireRestoreSpace(context, true),
+      ...requireRestoreSpace(context, { hasExtraCopy: true }),
     ],
     commands: [
       `b=$(mktemp -dp ${toShellPaths(host).workDir})`,

@@ -55,7 +55,11 @@ function createResetStep(server: RancherServer, context: RebuildContext): Guarde
     host: self,
     paths: host,
     longPath: context.from?.path,
-    requires: [...requireUnchanged(context), canRename, ...requireRestoreSpace(context, snapshot.isCopy)],
+    requires: [
+      ...requireUnchanged(context),
+      canRename,
+      ...requireRestoreSpace(context, { hasExtraCopy: snapshot.isCopy }),
+    ],
     commands: [
       ...snapshot.commands,
       // The reset moves the data away before it validates the snapshot.

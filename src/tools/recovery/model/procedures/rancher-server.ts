@@ -19,6 +19,6 @@ export function describeRancherServer(product: 'rke2' | 'k3s', host: RescueHost 
     token: `${toShellPaths(paths).data.replace('$d', `\${d%/db/*}`)}/token`,
     scope: product === 'rke2' ? 'all pods' : undefined,
     stop: product === 'rke2' ? killAll : `systemctl stop ${unit}`,
-    start: startUnit(unit, true),
+    start: startUnit(unit, { reportsReadiness: true }),
   };
 }

@@ -39,7 +39,7 @@ export const runIfExists = (path: string, command: string): string => `{ [ ! -e 
  * Starts a systemd unit even if it has hit its start limit, and fails if the start does. A unit that does not report
  * its readiness has started as soon as its process exists, so its state is checked again shortly after.
  */
-export function startUnit(unit: string, reportsReadiness = false): string {
+export function startUnit(unit: string, { reportsReadiness = false } = {}): string {
   const verify = reportsReadiness ? '' : sh` && sleep 2 && systemctl is-active ${unit}`;
   return `{ ${sh`systemctl reset-failed ${unit}`} 2>/dev/null; ${limitWait(sh`systemctl start ${unit}` + verify)}; }`;
 }
