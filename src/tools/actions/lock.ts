@@ -25,7 +25,22 @@ export type LockContext = Pick<MemberClients, 'client' | 'writer'> & {
   readonly deadlineMs: number;
 };
 
-export type Lock = ReturnType<typeof createLock>;
+/** One run's access to the maintenance lock. */
+export type Lock = {
+  readonly tryAcquire: (step: PlanStep) => Promise<GuardResult>;
+  /** Ends this run's own leases, and with them its lock. A lease that cannot be revoked expires. */
+  readonly giveUp: () => Promise<unknown>;
+  /** Waits until this run holds the lock. A plan that cannot make a member unavailable needs none. */
+  readonly acquire: (step: PlanStep) => AsyncGenerator<ActionEvent, GuardResult>;
+  /** Waiting for a member to return harms nobody, so it needs no lock, but takes it whenever it is free. */
+  readonly holdIfFree: () => Promise<void>;
+  /** Writes the lock that outlives this run. Returns true only if etcd has confirmed the write. */
+  readonly prepare: (view: ClusterView, member: MemberView, leaseClock: LeaseClock | undefined) => Promise<boolean>;
+  /** Reads the lock if it is held for this member by anyone but this run. */
+  readonly readForMember: (memberId: string) => Promise<KeyWithValue | undefined>;
+  /** Removes a lock that `readForMember` returned. A newer lock has a different lease and is unaffected. */
+  readonly release: (stored: KeyWithValue) => Promise<void>;
+};
 
 /** The user has no permission to read or write the lock, so the run cannot be protected. */
 export class LockDeniedError extends Error {}
@@ -40,7 +55,7 @@ const maxJitterMs = 8000;
  * Creates one run's handle on the maintenance lock. On exit, a run revokes only its own short leases, so the lock that
  * `prepare` writes survives timeouts, signals and other runs for the same member.
  */
-export function createLock(plan: ActionPlan, context: LockContext) {
+export function createLock(plan: ActionPlan, context: LockContext): Lock {
   const { getView, refresh, cancelled, deadlineMs } = context;
   const drainStep = plan.steps.find((step) => step.kind === 'ready' || step.kind === 'back');
   const ownLock: MaintenanceLock = {
@@ -137,7 +152,6 @@ export function createLock(plan: ActionPlan, context: LockContext) {
     }
   }
 
-  /** Ends this run's own leases, and with them its lock. A lease that cannot be revoked expires. */
   function giveUp(): Promise<unknown> {
     clearInterval(renewalTimer);
     renewalTimer = undefined;
@@ -152,7 +166,6 @@ export function createLock(plan: ActionPlan, context: LockContext) {
     tryAcquire,
     giveUp,
 
-    /** Waits until this run holds the lock. A plan that cannot make a member unavailable needs none. */
     async *acquire(step: PlanStep): AsyncGenerator<ActionEvent, GuardResult> {
       if (!plan.steps.some(isDisruptive)) return passed;
       const giveUpAt = performance.now() + (drainStep?.seconds ?? defaultWaitSeconds) * 1000;
@@ -168,13 +181,11 @@ export function createLock(plan: ActionPlan, context: LockContext) {
       }
     },
 
-    /** Waiting for a member to return harms nobody, so it needs no lock, but takes it whenever it is free. */
     async holdIfFree(): Promise<void> {
       await serialize(acquireOrRenew).catch(() => undefined);
       startRenewal();
     },
 
-    /** Writes the lock that outlives this run. Returns true only if etcd has confirmed the write. */
     prepare: (view: ClusterView, member: MemberView, leaseClock: LeaseClock | undefined): Promise<boolean> =>
       serialize(async () => {
         const stored = await read();
@@ -186,13 +197,11 @@ export function createLock(plan: ActionPlan, context: LockContext) {
         throw new Error(`the lock could not be written: ${errorMessage(error)}`, { cause: error });
       }),
 
-    /** Reads the lock if it is held for this member by anyone but this run. */
     async readForMember(memberId: string): Promise<KeyWithValue | undefined> {
       const stored = await read();
       return stored && !ownLeases.has(stored.lease) && decodeLock(stored).memberId === memberId ? stored : undefined;
     },
 
-    /** Removes a lock that `readForMember` returned. A newer lock has a different lease and is unaffected. */
     release: ({ lease }: KeyWithValue): Promise<void> =>
       callVoter(context, (id) =>
         // Unlike a transaction, both calls work while the database is full.

@@ -22,7 +22,12 @@ export type RecordRequest = Pick<ClusterSample, 'members' | 'unasked'> &
     readonly signal: AbortSignal;
   };
 
-export type RecordPoller = ReturnType<typeof createRecordPoller>;
+/** A poll lists the keys, and reads only the objects that changed. */
+export type RecordPoller = (
+  product: SnapshotRecords['product'],
+  sample: ClusterSample,
+  localId: string | undefined,
+) => Promise<SnapshotRecords>;
 
 /** By revision and key. */
 type RecordCache = Map<string, ParsedRecord>;
@@ -36,10 +41,10 @@ const limits = { keys: 10_000, perSeries: 10, objects: 200, bytes: 32 * 2 ** 20,
 /** An object is named STORAGE-NAME-NODE-TIME[.zip]-HASH. Other names belong to stray files, such as a `.part`. */
 const keyPattern = /^(.+)-(\d{10})(?:\.zip)?-[\da-f]{6}$/;
 
-/** For the daemon. A poll lists the keys, and reads only the objects that changed. */
-export function createRecordPoller(connection: Connection, signal: AbortSignal) {
+/** Only the daemon polls the records. */
+export function createRecordPoller(connection: Connection, signal: AbortSignal): RecordPoller {
   const cache: RecordCache = new Map();
-  return async (product: SnapshotRecords['product'], sample: ClusterSample, localId: string | undefined) => {
+  return async (product, sample, localId) => {
     let client: EtcdClient | undefined;
     const getClient = ({ endpoint }: MemberSample) =>
       (client = createEtcdClient(endpoint, createClientContext(connection)));

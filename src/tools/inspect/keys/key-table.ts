@@ -13,7 +13,18 @@ export type KeyListQuery = {
 type KeyStat = Exclude<KeyOrder, 'key'>;
 
 /** A sortable table of keys and their stats. */
-export type KeyTable = ReturnType<typeof createKeyTable>;
+export type KeyTable = {
+  /** Returns the new row, whose stats are zero. */
+  readonly add: (key: Uint8Array) => number;
+  readonly set: (row: number, stat: KeyStat, value: number) => void;
+  readonly increment: (row: number, stat: KeyStat, amount: number) => void;
+  /** Yields sorted pages with the requested stats. A key with zero writes is deleted. */
+  readonly sorted: (
+    order: KeyOrder,
+    stats: readonly KeyStat[],
+    options?: { readonly withDeleted?: boolean },
+  ) => Generator<readonly ListedKey[]>;
+};
 
 /** The layout of a row. `end` is the offset at which the key's name ends in the block's `names`. */
 const columns = { size: 0, writes: 1, revision: 2, versions: 3, total: 4, end: 5 } as const;
@@ -29,7 +40,7 @@ const getNameEnd = ({ numbers }: Block, row: number): number => (numbers[getRowO
 const getNameStart = (block: Block, row: number): number => (getRowOffset(row) === 0 ? 0 : getNameEnd(block, row - 1));
 
 /** Stores keys in blocks of typed arrays, because an object and a string per key take several times the memory. */
-export function createKeyTable() {
+export function createKeyTable(): KeyTable {
   const blocks: Block[] = [];
   let rows = 0;
 
@@ -57,7 +68,6 @@ export function createKeyTable() {
   };
 
   return {
-    /** Returns the new row, whose stats are zero. */
     add: (key: Uint8Array): number => {
       if (rows % rowsInBlock === 0) {
         // Estimate the space for the names from the previous block.
@@ -75,7 +85,6 @@ export function createKeyTable() {
     set: (row: number, stat: KeyStat, value: number): void => set(row, columns[stat], value),
     increment: (row: number, stat: KeyStat, amount: number): void =>
       set(row, columns[stat], get(row, columns[stat]) + amount),
-    /** Yields sorted pages with the requested stats. A key with zero writes is deleted. */
     *sorted(order: KeyOrder, stats: readonly KeyStat[], { withDeleted = false } = {}): Generator<readonly ListedKey[]> {
       const exists = (row: number) => get(row, columns.writes) > 0;
       const byStat = (column: number) => (a: number, b: number) => get(b, column) - get(a, column) || byName(a, b);
