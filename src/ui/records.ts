@@ -34,7 +34,7 @@ export type StackedPaneRecord = PaneRecord & {
   readonly requestRows: (context: PaneContext, stack: StackShape) => readonly RowRequest[];
 };
 
-export type PaneInputs = {
+type PaneInputs = {
   readonly id: PaneId;
   readonly host: Host;
   readonly charts: readonly PlacedChart[];

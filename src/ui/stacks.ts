@@ -56,7 +56,7 @@ type RowPriority = (typeof rowPriorities)[number];
 /** Asks to be at least `min` and at most `max` rows high, by default `min`. A later request can add rows. */
 export type RowRequest = { readonly priority: RowPriority; readonly min: number; readonly max?: number };
 
-export type PaneRequest = RowRequest & { readonly pane: PaneId };
+type PaneRequest = RowRequest & { readonly pane: PaneId };
 
 /** Without advice or a maintenance, figures about the cluster outrank older events. */
 export const isCalm = (diagnosis: Diagnosis): boolean =>

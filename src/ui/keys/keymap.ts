@@ -13,7 +13,7 @@ import {
 } from './key.ts';
 
 /** The single definition of a key, used for dispatch, the help and the docs. */
-export type KeyBinding = GlobalKey & {
+type KeyBinding = GlobalKey & {
   /** A function if the action depends on which of the keys was pressed. */
   readonly action: UiAction | ((key: string) => UiAction);
 };

@@ -18,7 +18,7 @@ type LeadersProps = {
 };
 
 /** Shows which member was the leader when. */
-export const Leaders = memo(function Leaders(props: LeadersProps): ReactElement {
+const Leaders = memo(function Leaders(props: LeadersProps): ReactElement {
   return <Lines area={props.area} lines={drawLeaders(props)} />;
 }, isDeepStrictEqual);
 

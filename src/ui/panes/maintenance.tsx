@@ -19,7 +19,7 @@ type Item = { readonly label: string; readonly text: string; readonly isDue?: bo
 const labelColumns = 8;
 
 /** Hints on draining, the quota and defragmentation. Unless zoomed, it shows only the hints that are due. */
-export const MaintenanceHints = memo(function MaintenanceHints(props: MaintenanceProps): ReactElement {
+const MaintenanceHints = memo(function MaintenanceHints(props: MaintenanceProps): ReactElement {
   return <Lines area={props.area} lines={drawMaintenance(props)} />;
 }, isDeepStrictEqual);
 
