@@ -1,5 +1,5 @@
 import { writeFileSync } from 'node:fs';
-import { paneList } from '../reference/screen-records.ts';
+import { paneList } from '../../src/ui/registry.ts';
 
 // This runs before main.ts, whose references and schemas import the file.
 

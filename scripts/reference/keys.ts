@@ -1,8 +1,8 @@
 import { toPaneSetting } from '../../src/model/view/view-options.ts';
 import { listKeyHelp } from '../../src/ui/keys/keymap.ts';
+import { keymap, paneList } from '../../src/ui/registry.ts';
 import { capitalize } from '../../src/util/strings.ts';
 import { code, codeList, joinParts, type PageBlocks, renderTable, toMarkdown } from './markdown.ts';
-import { keymap, paneList } from './screen-records.ts';
 
 export const keyBlocks: PageBlocks = {
   keys: () =>
