@@ -6,7 +6,7 @@ export type Size = readonly [columns: number, rows: number];
 
 /** A terminal on which Ink draws frames of text. */
 export type InkTerminal = {
-  /** Resizes and clears the terminal in the same way as the program. */
+  /** Resizes and clears the terminal. */
   readonly resize: (size: Size) => Promise<void>;
   readonly draw: (lines: readonly string[]) => Promise<void>;
   /** Returns the final content and style of each cell, row by row. */
