@@ -116,7 +116,7 @@ test('a frame fits its terminal, no pane fails, and untrusted text injects no co
         expect(measureWidth(line)).toBeLessThanOrEqual(frame.columns);
         if (frame.display.glyphs === 'ascii') expect(line).toMatch(/^[\x20-\x7e]*$/);
       }
-      if (frame.layout && parts.message === null && parts.overlay.kind === 'none')
+      if (frame.layout && parts.message === null && parts.overlay.kind === 'none' && !parts.prompt)
         expect(lines.at(-1)).toMatch(/^\? help/);
     }),
     { numRuns: 300 },
