@@ -10,8 +10,7 @@ const maxSuggestionDepth = 4;
 /** Suggests a corrected command for the etcd data in or around a directory. Returns undefined if there is none. */
 export function suggestNearbyPaths(directory: string, command: string, { snapshots = true } = {}): string | undefined {
   const formatCommand = (paths: readonly string[]) => [command, ...paths.map(quoteShellArg)].join(' ');
-  if (isSnapDirectory(directory))
-    return `it is part of a data directory: ${formatCommand([join(directory, '../../..')])}`;
+  if (isSnapDirectory(directory)) return `it is part of a data directory: ${formatCommand([join(directory, '../..')])}`;
   const members: string[] = [];
   const files: WalkEntry[] = [];
   const shouldEnter = (folder: WalkEntry) => folder.depth < maxSuggestionDepth && !isMemberDirectory(folder);

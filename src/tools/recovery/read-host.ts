@@ -28,7 +28,7 @@ export type LocalMember = {
 /** Printed commands run on the host, so their paths lose the `--host-root` prefix. */
 export function stripHostRoot(path: string, hostRoot = '/'): string {
   const inside = relative(hostRoot, path);
-  return inside.startsWith('../../') ? resolve(path) : join('/', inside);
+  return inside.startsWith('../') ? resolve(path) : join('/', inside);
 }
 
 export async function readLocalMember(connection: LocalConnection): Promise<LocalMember | undefined> {
