@@ -60,6 +60,13 @@ export function unblockTerminal(stream: NodeJS.WriteStream & { readonly fd: numb
   const fd = tryOr(() => openSync(`/proc/self/fd/${stream.fd}`, flags), undefined);
   if (fd === undefined) return;
   let needsDrain = false;
+  // More output can be queued behind the marker. A listener that found the terminal stalled would get no second event.
+  const emitDrainWhenEmpty = () =>
+    queue.add(fd, new Uint8Array(), () => {
+      needsDrain = !queue.isEmpty();
+      if (needsDrain) emitDrainWhenEmpty();
+      else stream.emit('drain');
+    });
   stream.write = (chunk: string | Uint8Array, ...rest: unknown[]): boolean => {
     const callback = rest.find((argument) => typeof argument === 'function');
     queue.add(fd, typeof chunk === 'string' ? Buffer.from(chunk) : chunk, (error) => {
@@ -67,11 +74,7 @@ export function unblockTerminal(stream: NodeJS.WriteStream & { readonly fd: numb
       if (error) stream.emit('error', error);
     });
     if (queue.isEmpty()) return true;
-    if (!needsDrain)
-      queue.add(fd, new Uint8Array(), () => {
-        needsDrain = false;
-        stream.emit('drain');
-      });
+    if (!needsDrain) emitDrainWhenEmpty();
     needsDrain = true;
     return false;
   };
